@@ -110,7 +110,7 @@ const char *settings_prefix(struct settings *settings, const char *value)
 {
 	static const char *const others[] = {
 		PAXOS_KEYS_LOCK,    PAXOS_KEYS_ELECT, PAXOS_KEYS_QUEUE,
-		PAXOS_KEYS_SERVICE, PAXOS_KEYS_DLM,
+		PAXOS_KEYS_SERVICE, PAXOS_KEYS_DLM,   PAXOS_KEYS_ETCD_URLS,
 	};
 	static char should[SETTINGS_TEXT];
 	const size_t length = strlen(value);
@@ -118,7 +118,7 @@ const char *settings_prefix(struct settings *settings, const char *value)
 
 	for (i = 0; i < sizeof(others) / sizeof(others[0]); i++)
 		if (!strncmp(value, others[i], strlen(others[i])))
-			return "another prefix: lock/, elect/, queue/, service/ and dlm/ are reserved";
+			return "another prefix: lock/, elect/, queue/, service/, dlm/ and etcd-urls/ are reserved";
 
 	if (length < 2 || length > 64 || value[length - 1] != '/' ||
 	    value[0] == '/') {

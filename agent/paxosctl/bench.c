@@ -28,6 +28,7 @@ const struct option_spec bench_options[] = {
 	{ "parallel", 'p', "N", "requests in flight, up to 256 (default: 32)" },
 	{ "count", 'n', "N", "request limit per row (default: 10000)" },
 	{ "duration", 'd', "TIME", "time limit per row, up to 60s (default: 3s)" },
+	OPTION_RESERVED,
 	OPTION_END,
 };
 
@@ -214,7 +215,9 @@ int run_bench(const struct arguments *arguments)
 		return EXIT_ERROR;
 	bench.duration = plan.duration;
 	draw_data(&bench, plan.size);
-	result = prepare(&bench.store, &plan, &view) ?: run_plan(&bench, &plan, &view);
+	result = check_operation(&bench.store, &(struct operation){
+		.what = PAXOS_KV_OPERATION_PUT, .key = bench.prefix,
+	}) ?: prepare(&bench.store, &plan, &view) ?: run_plan(&bench, &plan, &view);
 	for (i = 0; i < plan.n_rows; i++)
 		free(plan.rows[i].latencies);
 	store_close(&bench.store);

@@ -167,8 +167,8 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Delete a key, or all keys with a prefix or in a range",
-		.about = "Keys that a lock, election, queue, service, volume or the DLM uses are kept,\n"
-			 "unless --reserved is given. --to needs feature level 2.",
+		.about = "Keys that a lock, election, queue, service, volume, gateway or the DLM uses are\n"
+			 "kept, unless --reserved is given. --to needs feature level 2.",
 		.options = kv_del_options,
 		.run = run_kv_del,
 	},
@@ -192,7 +192,8 @@ const struct command commands[] = {
 		.operands = "KEY",
 		.most = 1,
 		.summary = "Print changes of a key or a prefix, without gaps",
-		.about = "Exit status 1 if changes that were not printed yet have been compacted.",
+		.about = "Exit status 1 if changes that were not printed yet have been compacted.\n"
+			 "Exit status 2 if this host has no quorum, unless --serializable is given.",
 		.options = kv_watch_options,
 		.run = run_kv_watch,
 	},

@@ -2,6 +2,7 @@
 /* What all kv subcommands share: the store, entries and pairs. */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "kv.h"
 #include "view.h"
@@ -41,6 +42,7 @@ int store_open(const struct arguments *arguments, struct store *store)
 void store_close(struct store *store)
 {
 	paxos_client_close(store->client);
+	free(store->claims);
 	values_free();
 }
 
@@ -200,8 +202,7 @@ const struct option_spec kv_get_options[] = {
 	{ "revision", 'r', "REVISION", "the store as it was at this revision" },
 	{ "count", 'n', "N", "print at most N keys" },
 	{ "after", 0, "KEY", "only keys after this one" },
-	{ "serializable", 's', NULL,
-	  "read the local replica, which may be stale" },
+	OPTION_SERIALIZABLE,
 	{ "quorum", 'q', NULL, "show what the store of each member holds" },
 	{ "raw", 0, NULL, "print the bytes of the value, nothing else" },
 	OPTION_END

@@ -9,13 +9,20 @@
 
 #define OPTION_RESERVED { "reserved", 0, NULL, \
 	"allow keys that belong to other commands" }
+#define OPTION_SERIALIZABLE { "serializable", 's', NULL, \
+	"read the local replica, which may be stale" }
 #define OPTION_VALUE_FILE { "file", 'f', "FILE", "read the value from this file" }
 
-/* A group's store. @result: of the last request, and valid until the next one. */
+/*
+ * A group's store. @result: of the last request, and valid until the next one.
+ * @claims: of the gateways, once a check has read them; @claims_latest: from a quorum.
+ */
 struct store {
 	const struct arguments *arguments;
 	struct paxos_client *client;
 	const struct paxos_result *result;
+	struct paxos_result *claims;
+	bool claims_latest;
 	uint32_t group;
 	uint32_t timeout;
 };
@@ -76,28 +83,17 @@ struct operation {
 	uint64_t lease;
 };
 
-enum { GATEWAY_ETCD, GATEWAY_ZOOKEEPER, GATEWAY_CONSUL, GATEWAYS };
-
-/* How many keys of each gateway's clients an operation deletes. */
-struct served {
-	uint64_t keys[GATEWAYS];
-};
-
 /*
  * check_operation - refuse to change reserved keys without --reserved
  *
- * Adds to @served what a prefix or range would delete.
  * Returns an exit status, after a complaint unless it is EXIT_FINE.
  */
-int check_operation(struct store *store,
-		    const struct operation *operation, struct served *served);
-/* Warn that these keys were deleted, if there are any. */
-void warn_served(const struct store *store, const struct served *served);
+int check_operation(struct store *store, const struct operation *operation);
 /*
  * check_revoke - may this command end lease @id?
  *
- * Without --reserved it must not end the one that a host is fenced by. Returns an
- * exit status, after a complaint unless it is EXIT_FINE.
+ * Without --reserved it must not end the one that a host is fenced by, or one with
+ * reserved keys. Returns an exit status, after a complaint unless it is EXIT_FINE.
  */
 int check_revoke(const struct arguments *arguments, uint64_t id);
 /* Check and carry out kv del; sets the revision and count of @deleted. */

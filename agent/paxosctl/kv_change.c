@@ -31,7 +31,8 @@ const struct option_spec kv_lease_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
 	{ "id", 0, "N", "grant the lease with id 2^63 + N" },
-	{ "reserved", 0, NULL, "allow revoking a host's fencing lease" },
+	{ "reserved", 0, NULL, "allow revoking a lease with reserved keys" },
+	OPTION_SERIALIZABLE,
 	OPTION_END
 };
 
@@ -77,7 +78,6 @@ int run_kv_put(const struct arguments *arguments)
 	struct paxos_bytes value;
 	struct paxos_item item;
 	struct store store;
-	struct served served = { 0 };
 	int result;
 
 	if (argument_number(arguments, "lease", 1, UINT64_MAX, &put.lease) ||
@@ -88,8 +88,7 @@ int run_kv_put(const struct arguments *arguments)
 		return EXIT_ERROR;
 	item = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(put.key), value,
 			 put.lease);
-	result = check_operation(&store, &put, &served) ?:
-		 store_txn(&store, &item, 1);
+	result = check_operation(&store, &put) ?: store_txn(&store, &item, 1);
 	if (!result)
 		print_changed(store.result, false);
 	store_close(&store);
@@ -130,7 +129,6 @@ int run_kv_del(const struct arguments *arguments)
  * struct words - the operands of txn, from the next one on
  * @section: of the transaction
  * @items: what was parsed so far; there is room for one per operand
- * @served: by section, how many keys of the gateways' clients it would delete
  */
 struct words {
 	const struct arguments *arguments;
@@ -139,7 +137,6 @@ struct words {
 	struct store *store;
 	struct paxos_item *items;
 	size_t n_items;
-	struct served served[PAXOS_KV_SECTION_ELSE + 1];
 };
 
 static const char *word(struct words *words)
@@ -237,8 +234,7 @@ static int check_item(struct words *words, unsigned int what, const char *key,
 
 	if (what == PAXOS_KV_OPERATION_DELETE && acknowledges(words, key))
 		return EXIT_FINE;
-	return check_operation(words->store, &operation,
-			       &words->served[words->section]);
+	return check_operation(words->store, &operation);
 }
 
 static int parse_operation(struct words *words, const char *name)
@@ -332,8 +328,6 @@ int run_kv_txn(const struct arguments *arguments)
 		for (i = 0; i < store.result->n_pairs; i++)
 			pair_print(&store.result->pairs[i]);
 		print_changed(store.result, true);
-		warn_served(&store, &words.served[store.result->succeeded ?
-			    PAXOS_KV_SECTION_THEN : PAXOS_KV_SECTION_ELSE]);
 	}
 	if (!result && store.result->more)
 		result = wrong(arguments,
@@ -435,8 +429,12 @@ static int list_leases(const struct arguments *arguments)
 
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
-	store.result = paxos_call_each(store.client, &request, print_lease, NULL);
-	result = store_complain(&store, store.result->error, store.result->text);
+	result = argument(arguments, "serializable") ? EXIT_FINE :
+		 store_call(&store, &(struct paxos_request){ .op = PAXOS_OP_BARRIER });
+	if (!result) {
+		store.result = paxos_call_each(store.client, &request, print_lease, NULL);
+		result = store_complain(&store, store.result->error, store.result->text);
+	}
 	store_close(&store);
 	return result;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Changing a reserved key (paxos_keys_owner()) by hand can give a lock to two
- * holders, so plain kv commands need --reserved for it. This guards against
+ * Changing a reserved key by hand can give a lock to two holders, or turn a gateway's
+ * access rules off, so plain kv commands need --reserved for it. This guards against
  * mistakes; it is not access control. See RESERVED KEYS in paxosctl(8).
  */
 #include <inttypes.h>
@@ -14,27 +14,70 @@
 #define BATCH_BYTES	32000		/* and what fits into one */
 #define ITEM_BYTES	16		/* besides its key */
 
-/* Where the keys of somebody are. */
+/* Where the keys of somebody are. @whole: all keys there are reserved. */
 struct place {
 	const char *prefix;
 	const char *name;
+	bool whole;
 };
 
-static const struct place gateways[GATEWAYS] = {
-	[GATEWAY_ETCD] = { PAXOS_KEYS_ETCD, "etcd's clients" },
-	[GATEWAY_ZOOKEEPER] = { PAXOS_KEYS_ZOOKEEPER, "ZooKeeper's clients" },
-	[GATEWAY_CONSUL] = { PAXOS_KEYS_CONSUL, "Consul's clients" },
+static const struct place places[] = {
+	[PAXOS_KEYS_OF_LOCK] = { PAXOS_KEYS_LOCK, "a lock", false },
+	[PAXOS_KEYS_OF_ELECT] = { PAXOS_KEYS_ELECT, "an election", false },
+	[PAXOS_KEYS_OF_QUEUE] = { PAXOS_KEYS_QUEUE, "a queue", false },
+	[PAXOS_KEYS_OF_SERVICE] = { PAXOS_KEYS_SERVICE, "a service", false },
+	[PAXOS_KEYS_OF_DLM] = { PAXOS_KEYS_DLM, "the DLM, of fencing or of a volume", false },
+	{ PAXOS_KEYS_GATEWAYS, "the gateways", true },
+	{ PAXOS_KEYS_ETCD_AUTH, "paxos-etcd's users and roles", true },
+	{ PAXOS_KEYS_ETCD_URLS, "paxos-etcd", true },
+	{ PAXOS_KEYS_ETCD, "paxos-etcd", true },
+	{ PAXOS_KEYS_ZOOKEEPER, "paxos-zookeeper", true },
+	{ PAXOS_KEYS_CONSUL, "paxos-consul", true },
 };
 
-static const struct place owners[] = {
-	[PAXOS_KEYS_OF_LOCK] = { PAXOS_KEYS_LOCK, "a lock" },
-	[PAXOS_KEYS_OF_ELECT] = { PAXOS_KEYS_ELECT, "an election" },
-	[PAXOS_KEYS_OF_QUEUE] = { PAXOS_KEYS_QUEUE, "a queue" },
-	[PAXOS_KEYS_OF_SERVICE] = { PAXOS_KEYS_SERVICE, "a service" },
-	[PAXOS_KEYS_OF_DLM] = { PAXOS_KEYS_DLM, "the DLM, of fencing or of a volume" },
-};
+#define PLACES (sizeof(places) / sizeof(*places))
 
-#define OWNERS (sizeof(owners) / sizeof(*owners))
+/* Get the next place after number *@i, which starts at 0. Claimed prefixes come last. */
+static bool place_next(const struct store *store, size_t *i, struct place *place)
+{
+	const struct paxos_bytes *claim;
+
+	if (++*i < PLACES) {
+		*place = places[*i];
+		return true;
+	}
+	for (; store->claims && *i - PLACES < store->claims->n_pairs; ++*i) {
+		claim = &store->claims->pairs[*i - PLACES].key;
+		*place = (struct place){
+			(const char *)claim->at + paxos_keys_claimed(claim->at, claim->length),
+			"a gateway", true,
+		};
+		if (*place->prefix)
+			return true;
+	}
+	return false;
+}
+
+/* Read the gateways' claims, unless that was done. Without @latest, no quorum is asked. */
+static int claims_read(struct store *store, bool latest)
+{
+	const struct paxos_result *claims;
+
+	if (store->claims && (store->claims_latest || !latest))
+		return EXIT_FINE;
+	claims = paxos_call(store->client, &(struct paxos_request){
+		.op = PAXOS_OP_LIST,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_KEYS | (latest ? 0 : PAXOS_F_LOCAL),
+		.key = paxos_string(PAXOS_KEYS_GATEWAYS),
+	});
+	/* A user with grants cannot see them. The kernel checks that user's prefixes and ranges. */
+	if (claims->error && claims->error != -EPERM)
+		return store_complain(store, claims->error, claims->text);
+	free(store->claims);
+	store->claims = paxos_result_copy(claims);
+	store->claims_latest = latest;
+	return store->claims ? EXIT_FINE : wrong(store->arguments, "out of memory");
+}
 
 enum paxos_keys_of pair_owner(const struct paxos_pair *pair)
 {
@@ -44,6 +87,27 @@ enum paxos_keys_of pair_owner(const struct paxos_pair *pair)
 static bool begins(const char *text, const char *with)
 {
 	return !strncmp(text, with, strlen(with));
+}
+
+/* The place that reserves all keys that begin with @key; or one without a name. */
+static struct place place_around(const struct store *store, const char *key)
+{
+	struct place place;
+
+	for (size_t i = 0; place_next(store, &i, &place);)
+		if (place.whole && begins(key, place.prefix))
+			return place;
+	return places[PAXOS_KEYS_OF_USER];
+}
+
+/* The place that reserves the key of @pair; the same. */
+static struct place place_of(const struct store *store, const struct paxos_pair *pair)
+{
+	const enum paxos_keys_of owner = pair_owner(pair);
+	char key[PAXOS_KV_KEY_MAX];
+
+	snprintf(key, sizeof(key), "%.*s", (int)pair->key.length, (const char *)pair->key.at);
+	return owner ? places[owner] : place_around(store, key);
 }
 
 /* Deletions, each with a copy of its key. */
@@ -72,14 +136,13 @@ static void own_add(struct own *own, struct paxos_bytes key)
  * struct survey - the keys that an operation would change
  * @reserved: how many of them are reserved
  * @owner: of the first of these
- * @served: how many belong to the gateways' clients
  * @own: collects those that are not reserved, or NULL
  */
 struct survey {
+	const struct store *store;
 	const struct operation *operation;
 	uint64_t reserved;
-	enum paxos_keys_of owner;
-	struct served served;
+	struct place owner;
 	struct own *own;
 };
 
@@ -105,48 +168,44 @@ static bool reaches(const struct operation *operation, const char *prefix)
 
 static void take_covered(const struct paxos_pair *pair, void *arg)
 {
-	const enum paxos_keys_of owner = pair_owner(pair);
-	char key[PAXOS_KV_LONG_KEY_MAX + 1];
 	struct survey *survey = arg;
-	unsigned int i;
+	const struct place owner = place_of(survey->store, pair);
+	char key[PAXOS_KV_LONG_KEY_MAX + 1];
 
 	snprintf(key, sizeof(key), "%.*s", (int)pair->key.length,
 		 (const char *)pair->key.at);
 	if (!covers(survey->operation, key))
 		return;
-	if (owner && !survey->reserved++)
+	if (owner.name && !survey->reserved++)
 		survey->owner = owner;
-	if (!owner && survey->own)
+	if (!owner.name && survey->own)
 		own_add(survey->own, pair->key);
-	for (i = 0; i < GATEWAYS; i++)
-		survey->served.keys[i] += begins(key, gateways[i].prefix);
 }
 
 static int check_one(struct store *store, const struct operation *operation)
 {
 	const char *key = operation->key;
-	struct survey survey = {
-		.operation = operation,
-		.owner = paxos_keys_owner(key, strlen(key), 0),
-	};
+	struct survey survey = { .store = store, .operation = operation };
 	int result = EXIT_FINE;
 
-	if (argument(store->arguments, "reserved"))
-		return EXIT_FINE;
+	/* Every claimed prefix has a slash. A put takes no second round trip. */
+	if (strchr(key, '/'))
+		result = claims_read(store, operation->what != PAXOS_KV_OPERATION_PUT);
+	survey.owner = place_of(store, &(struct paxos_pair){ .key = paxos_string(key) });
 	/* a put with a lease is a registration, which may replace another */
-	if (!survey.owner && !operation->lease &&
+	if (!result && !survey.owner.name && !operation->lease &&
 	    paxos_keys_owner(key, strlen(key), ANY_LEASE))
 		result = store_each_key(store, key, take_covered, &survey);
-	if (result || !survey.owner)
+	if (result || !survey.owner.name)
 		return result;
 	return wrong(store->arguments, "'%s' is a key of %s: choose another name, or use --reserved to change it anyway",
-		     key, owners[survey.owner].name);
+		     key, survey.owner.name);
 }
 
 static int refuse_many(const struct store *store, const struct survey *survey)
 {
 	const struct operation *operation = survey->operation;
-	const char *name = owners[survey->owner].name;
+	const char *name = survey->owner.name;
 
 	if (operation->what == PAXOS_KV_OPERATION_DELETE_RANGE)
 		return wrong(store->arguments, "the range from '%s' to '%s' includes keys of %s: give a smaller range, or --reserved",
@@ -168,58 +227,62 @@ static int survey_below(struct store *store, struct survey *survey, const char *
 	return store_each_key(store, prefix, take_covered, survey);
 }
 
-static int check_many(struct store *store,
-		      const struct operation *operation, struct served *served)
+static int check_many(struct store *store, const struct operation *operation)
 {
 	const bool range = operation->what == PAXOS_KV_OPERATION_DELETE_RANGE;
-	const bool forced = argument(store->arguments, "reserved");
-	struct survey survey = { .operation = operation };
-	unsigned int i;
+	struct survey survey = { .store = store, .operation = operation };
+	struct place place;
 	int result;
 
-	if (!forced && !*operation->key && (!range || !*operation->end))
+	if (!*operation->key && (!range || !*operation->end))
 		return wrong(store->arguments, "an empty %s matches every key, also those of locks and queues: is a variable unset? --reserved deletes them all",
 			     range ? "start and end" : "prefix");
-	for (i = 0; i < GATEWAYS; i++) {
-		if (survey_below(store, &survey, gateways[i].prefix))
-			(void)wrong(store->arguments, "warning: this may delete keys of %s; they could not be counted",
-				    gateways[i].name);
-		served->keys[i] += survey.served.keys[i];
-	}
-	for (i = PAXOS_KEYS_OF_USER + 1; !forced && i < OWNERS; i++) {
-		result = survey_below(store, &survey, owners[i].prefix);
-		if (result)
-			return result;
-		if (survey.reserved)
-			return refuse_many(store, &survey);
-	}
-	return EXIT_FINE;
+	result = claims_read(store, true);
+	survey.owner = place_around(store, operation->key);
+	for (size_t i = 0; !result && !survey.owner.name && place_next(store, &i, &place);)
+		result = survey_below(store, &survey, place.prefix);
+	return result ?: survey.owner.name ? refuse_many(store, &survey) : EXIT_FINE;
 }
 
-int check_operation(struct store *store,
-		    const struct operation *operation, struct served *served)
+int check_operation(struct store *store, const struct operation *operation)
 {
+	if (argument(store->arguments, "reserved"))
+		return EXIT_FINE;
 	switch (operation->what) {
 	case PAXOS_KV_OPERATION_PUT:
 	case PAXOS_KV_OPERATION_DELETE:
 		return check_one(store, operation);
 	case PAXOS_KV_OPERATION_DELETE_PREFIX:
 	case PAXOS_KV_OPERATION_DELETE_RANGE:
-		return check_many(store, operation, served);
+		return check_many(store, operation);
 	default:
 		return EXIT_FINE;
 	}
 }
 
-void warn_served(const struct store *store, const struct served *served)
+/* A service may be registered by hand, and so removed, along with paxos-consul's copy. */
+static int check_leased(struct store *store, uint64_t id)
 {
-	unsigned int i;
+	const int result = claims_read(store, true);
+	const struct paxos_result *lease;
+	const char *owner = NULL;
 
-	for (i = 0; i < GATEWAYS; i++)
-		if (served->keys[i])
-			(void)wrong(store->arguments, "warning: this deleted %" PRIu64 " key%s of %s, below %s; kv get --prefix --revision shows earlier values until they are compacted",
-				    served->keys[i], served->keys[i] == 1 ? "" : "s",
-				    gateways[i].name, gateways[i].prefix);
+	if (result)
+		return result;
+	/* If this fails, the revocation says why. */
+	lease = paxos_call(store->client, &(struct paxos_request){
+		.op = PAXOS_OP_LEASE, .flags = PAXOS_F_KEYS, .lease = id,
+	});
+	for (size_t i = 0; i < lease->n_pairs; i++) {
+		if (paxos_keys_owner(lease->pairs[i].key.at, lease->pairs[i].key.length, id) ==
+		    PAXOS_KEYS_OF_SERVICE)
+			return EXIT_FINE;
+		owner = owner ?: place_of(store, &lease->pairs[i]).name;
+	}
+	if (!owner)
+		return EXIT_FINE;
+	return wrong(store->arguments, "lease %" PRIu64 " holds a key of %s: use --reserved to end it anyway",
+		     id, owner);
 }
 
 int check_revoke(const struct arguments *arguments, uint64_t id)
@@ -242,6 +305,7 @@ int check_revoke(const struct arguments *arguments, uint64_t id)
 	if (!result && store.result->n_pairs)
 		result = wrong(arguments, "lease %" PRIu64 " belongs to a host which may write to shared disks: it expires once that host is off. Use --reserved to end it now, which restarts the host if it is running",
 			       id);
+	result = result ?: check_leased(&store, id);
 	store_close(&store);
 	return result;
 }
@@ -275,31 +339,31 @@ static int delete_own(struct store *store, const struct operation *operation,
 		      struct paxos_result *deleted)
 {
 	struct own own = { 0 };
-	struct survey survey = { .operation = operation, .own = &own };
+	struct survey survey = { .store = store, .operation = operation, .own = &own };
 	int result;
 
 	result = store_each_key(store, operation->key, take_covered, &survey);
 	deleted->revision = store->result->revision;
-	if (!result && survey.reserved &&
-	    begins(operation->key, owners[survey.owner].prefix))
+	if (!result && survey.reserved && begins(operation->key, survey.owner.prefix))
 		result = refuse_many(store, &survey);
 	if (!result)
 		result = delete_each(store, own.items, own.n, deleted);
-	if (!result)
-		warn_served(store, &survey.served);
+	if (!result && survey.reserved)
+		wrong(store->arguments, "kept %" PRIu64 " reserved key%s, such as those of %s",
+		      survey.reserved, survey.reserved == 1 ? "" : "s", survey.owner.name);
 	while (own.n)
 		free((void *)own.items[--own.n].key.at);
 	free(own.items);
 	return result;
 }
 
-static bool may_meet_reserved(const struct operation *operation)
+static bool may_meet_reserved(const struct store *store, const struct operation *operation)
 {
-	unsigned int i;
+	struct place place;
 
-	for (i = PAXOS_KEYS_OF_USER + 1; i < OWNERS; i++)
-		if (reaches(operation, owners[i].prefix))
-			return true;
+	for (size_t i = 0; place_next(store, &i, &place);)
+		if (reaches(operation, place.prefix))
+			return !place_around(store, operation->key).name;
 	return false;
 }
 
@@ -312,16 +376,13 @@ int delete_checked(struct store *store, const struct operation *operation,
 		.key = paxos_string(operation->key),
 		.value = paxos_string(operation->end ?: ""),
 	};
-	struct served served = { 0 };
 	int result;
 
 	if (operation->what == PAXOS_KV_OPERATION_DELETE_PREFIX &&
-	    *operation->key && !argument(store->arguments, "reserved") &&
-	    may_meet_reserved(operation))
-		return delete_own(store, operation, deleted);
-	result = check_operation(store, operation, &served) ?:
-		 delete_each(store, &item, 1, deleted);
-	if (!result)
-		warn_served(store, &served);
-	return result;
+	    *operation->key && !argument(store->arguments, "reserved")) {
+		result = claims_read(store, true);
+		if (result || may_meet_reserved(store, operation))
+			return result ?: delete_own(store, operation, deleted);
+	}
+	return check_operation(store, operation) ?: delete_each(store, &item, 1, deleted);
 }

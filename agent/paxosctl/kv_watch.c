@@ -6,6 +6,7 @@
 #include "print.h"
 
 #define PAUSE_MS	10000	/* an answer comes by then in any case */
+#define CHECK_MS	2000	/* how often a watch asks a quorum */
 
 const struct option_spec kv_watch_options[] = {
 	OPTION_GROUP,
@@ -13,6 +14,7 @@ const struct option_spec kv_watch_options[] = {
 	{ "prefix", 'p', NULL, "all keys that begin with KEY (default: all)" },
 	{ "from", 'r', "REVISION", "begin with this revision (default: now)" },
 	{ "count", 'n', "N", "exit after N events" },
+	OPTION_SERIALIZABLE,
 	OPTION_END
 };
 
@@ -45,15 +47,77 @@ static void print_event(const struct paxos_pair *pair)
 	print("\n");
 }
 
-/* @arg: how many events are left to print */
-static bool take_events(void *arg, const struct paxos_result *events)
+/* @call: NULL once the watch has ended, with the exit status @result. @left: events to print. */
+struct watcher {
+	struct store store;
+	struct paxos_call *call;
+	uint64_t left;
+	int result;
+};
+
+static void take_events(void *arg, const struct paxos_result *events)
 {
-	uint64_t *left = arg;
+	struct watcher *watcher = arg;
 	size_t i;
 
-	for (i = 0; i < events->n_pairs && *left; i++, --*left)
+	for (i = 0; i < events->n_pairs && watcher->left; i++, watcher->left--)
 		print_event(&events->pairs[i]);
-	return *left && !print_flush();
+	if (!events->partial) {
+		watcher->result = store_complain(&watcher->store, events->error, events->text);
+	} else if (!watcher->left || print_flush()) {
+		watcher->result = watcher->left ? EXIT_ERROR : EXIT_FINE;
+		paxos_cancel(watcher->call);
+	} else {
+		return;
+	}
+	watcher->call = NULL;
+}
+
+/*
+ * Returns why this host cannot keep up with a quorum, or NULL. The watch itself reports other
+ * errors. It asks twice, because a full pipe or a stopped process can use up one time-out.
+ */
+static const struct paxos_result *cut_off(const struct store *store)
+{
+	const struct paxos_request barrier = {
+		.op = PAXOS_OP_BARRIER, .timeout = (store->timeout + 1) / 2,
+	};
+	const struct paxos_result *answer;
+
+	if (argument(store->arguments, "serializable"))
+		return NULL;
+	for (int i = 0; i < 2; i++) {
+		answer = paxos_call(store->client, &barrier);
+		if (answer->error != -ENOLINK && answer->error != -EUNATCH &&
+		    answer->error != -ETIMEDOUT)
+			return NULL;
+	}
+	return answer;
+}
+
+/* A host that is cut off gets no events, which looks as if nothing had changed. */
+static int follow(struct watcher *watcher, const struct paxos_request *request)
+{
+	struct store *store = &watcher->store;
+	const struct paxos_result *why = cut_off(store);
+	uint64_t checked = now_ms();
+
+	if (why)
+		return store_complain(store, why->error, why->text);
+	watcher->call = paxos_submit(store->client, request, take_events, watcher);
+	if (!watcher->call)
+		return wrong(store->arguments, "out of memory");
+	while (watcher->call && !why) {
+		paxos_client_dispatch(store->client, CHECK_MS);
+		if (watcher->call && now_ms() >= checked + CHECK_MS) {
+			why = cut_off(store);
+			checked = now_ms();
+		}
+	}
+	if (!watcher->call)
+		return watcher->result;
+	paxos_cancel(watcher->call);
+	return store_complain(store, why->error, why->text);
 }
 
 /* Print events from --from on, until there were --count. */
@@ -65,22 +129,16 @@ int watch_keys(const struct arguments *arguments, const char *key, bool exact)
 		.key = paxos_string(key),
 		.timeout = PAUSE_MS,
 	};
-	const struct paxos_result *end;
-	uint64_t left = UINT64_MAX;
-	struct store store;
+	struct watcher watcher = { .left = UINT64_MAX };
 	int result;
 
 	if (argument_number(arguments, "from", 1, UINT64_MAX,
 			    &request.revision) ||
-	    argument_number(arguments, "count", 1, UINT64_MAX, &left) ||
-	    store_open(arguments, &store))
+	    argument_number(arguments, "count", 1, UINT64_MAX, &watcher.left) ||
+	    store_open(arguments, &watcher.store))
 		return EXIT_ERROR;
-	end = paxos_call_each(store.client, &request, take_events, &left);
-	if (end->error == -ECANCELED)
-		result = left ? EXIT_ERROR : EXIT_FINE;
-	else
-		result = store_complain(&store, end->error, end->text);
-	store_close(&store);
+	result = follow(&watcher, &request);
+	store_close(&watcher.store);
 	return result;
 }
 

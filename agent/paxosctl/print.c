@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include "common/plain_text.h"
 #include "common/utf8.h"
 #include "print.h"
 
@@ -24,18 +25,35 @@ void print(const char *format, ...)
 	va_end(args);
 }
 
+/* Text that stays on its line and cannot control a terminal. The caller frees it. */
+__attribute__((format(printf, 1, 0)))
+static char *text_plain(const char *format, va_list args)
+{
+	char *text, *plain;
+	const int length = vasprintf(&text, format, args);
+	const size_t size = 4 * (size_t)length + 8;
+
+	plain = length < 0 ? NULL : malloc(size);
+	if (!plain)
+		abort();
+	plain_quote(plain, size, text);
+	free(text);
+	return plain;
+}
+
 void complain(const char *format, ...)
 {
 	FILE *to = complain_to ? complain_to : stderr;
 	va_list args;
+	char *text;
 
 	/* Print both streams in the order in which people expect them. */
 	fflush(out());
 	va_start(args, format);
-	fputs("paxosctl: ", to);
-	vfprintf(to, format, args);
-	fputc('\n', to);
+	text = text_plain(format, args);
 	va_end(args);
+	fprintf(to, "paxosctl: %s\n", text);
+	free(text);
 }
 
 int print_flush(void)
@@ -96,6 +114,26 @@ void print_escaped(const void *bytes, size_t length)
 			print_raw(at, n);
 		}
 	}
+}
+
+void text_unescape(char *text)
+{
+	static const char letters[] = "ntr\\", bytes[] = "\n\t\r\\";
+	const char *from = text, *letter;
+
+	for (; *from; from++, text++) {
+		letter = *from == '\\' && from[1] ? strchr(letters, from[1]) : NULL;
+		if (letter) {
+			*text = bytes[letter - letters];
+			from++;
+		} else if (!strncmp(from, "\\x", 2) && strspn(from + 2, "0123456789abcdef") >= 2) {
+			*text = strtoul((char[]){ from[2], from[3], 0 }, NULL, 16);
+			from += 3;
+		} else {
+			*text = *from;
+		}
+	}
+	*text = '\0';
 }
 
 void print_raw(const void *bytes, size_t length)
@@ -172,8 +210,7 @@ void table_cell(struct table *table, const char *format, ...)
 			abort();
 	}
 	va_start(args, format);
-	if (vasprintf(&table->cells[table->n_cells++], format, args) < 0)
-		abort();
+	table->cells[table->n_cells++] = text_plain(format, args);
 	va_end(args);
 }
 

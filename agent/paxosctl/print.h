@@ -28,7 +28,7 @@ extern FILE *complain_to;
 
 __attribute__((format(printf, 1, 2)))
 void print(const char *format, ...);
-/* Print a sentence to standard error, after "paxosctl: ". */
+/* Print a sentence to standard error, after "paxosctl: ", with control characters as \xNN. */
 __attribute__((format(printf, 1, 2)))
 void complain(const char *format, ...);
 /* Write everything out. -1 after a complaint: a full disk is no success. */
@@ -39,6 +39,8 @@ int print_flush(void);
  * as it is, the rest as \n, \t, \r, \\ and \xNN.
  */
 void print_escaped(const void *bytes, size_t length);
+/* Undo that, in place. */
+void text_unescape(char *text);
 void print_raw(const void *bytes, size_t length);
 /* What @printer, or print_escaped(), would print. The caller frees it. */
 char *text_of(void (*printer)(const void *bytes, size_t length),

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 #include "print.h"
@@ -76,8 +77,8 @@ int run_queue_push(const struct arguments *arguments)
 		json_number("revision", store.result->revision);
 		json_end();
 	} else if (!result) {
-		print("%s%s\n", id,
-		      store.result->succeeded ? "" : "  was already there");
+		print_escaped(id, strlen(id));
+		print("%s\n", store.result->succeeded ? "" : "  was already there");
 	}
 	store_close(&store);
 	return result;
@@ -86,11 +87,12 @@ int run_queue_push(const struct arguments *arguments)
 static void print_popped(const struct paxos_result *popped, bool raw)
 {
 	const struct paxos_bytes value = popped->pairs->value;
-	const char *id = popped->pairs->key.at;
+	const struct paxos_bytes key = popped->pairs->key;
+	char *id = text_escaped(key.at, key.length);
 
 	if (print_json) {
 		json_object(NULL);
-		json_string("id", id);
+		json_bytes("id", key.at, key.length);
 		json_number("token", popped->revision);
 		json_bytes("value", value.at, value.length);
 		json_maybe("deliveries", (struct maybe){ popped->deliveries, popped->deliveries });
@@ -103,6 +105,7 @@ static void print_popped(const struct paxos_result *popped, bool raw)
 		print_escaped(value.at, value.length);
 		print("\n");
 	}
+	free(id);
 }
 
 int run_queue_pop(const struct arguments *arguments)
@@ -135,15 +138,21 @@ int run_queue_pop(const struct arguments *arguments)
 	return result;
 }
 
-/* Send @request for the claim that the operands name. */
+/*
+ * Send @request for the claim that the operands name. Its ID may be escaped, as queue pop
+ * prints it, or not. Both are tried: only one claim has the token.
+ */
 static int use_claim(const struct arguments *arguments, struct paxos_request request)
 {
-	char **words = arguments->operands;
+	char **words = arguments->operands, *id = strdupa(words[1]);
 	const struct paxos_result *answer;
 	struct store store;
 	int result;
 
-	if (check_name(arguments, words[0]) || check_name(arguments, words[1]))
+	text_unescape(id);
+	if (!*id || strchr(id, '/'))
+		id = words[1];
+	if (check_name(arguments, words[0]) || check_name(arguments, id))
 		return EXIT_ERROR;
 	if (!parse_number(words[2], 1, UINT64_MAX, &request.revision))
 		return wrong(arguments, "'%s' is not a token: queue pop prints it with the item",
@@ -151,16 +160,21 @@ static int use_claim(const struct arguments *arguments, struct paxos_request req
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
 	request.key = paxos_string(words[0]);
-	request.id = paxos_string(words[1]);
+	request.id = paxos_string(id);
 	answer = paxos_call(store.client, &request);
+	if (answer->error == -EKEYEXPIRED && strcmp(id, words[1]) &&
+	    strlen(words[1]) <= PAXOS_NAME_MAX) {
+		request.id = paxos_string(words[1]);
+		answer = paxos_call(store.client, &request);
+	}
 	if (answer->error == -EKEYEXPIRED)
 		result = wrong(arguments, "'%s' is not yours any more: %s",
-			       words[1], answer->text);
+			       id, answer->text);
 	else
 		result = store_complain(&store, answer->error, answer->text);
 	if (!result && print_json) {
 		json_object(NULL);
-		json_string("id", words[1]);
+		json_string("id", request.id.at);
 		json_number("revision", answer->revision);
 		json_end();
 	}

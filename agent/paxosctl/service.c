@@ -40,6 +40,7 @@ const struct option_spec service_watch_options[] = {
 	OPTION_TIMEOUT,
 	{ "from", 'r', "REVISION", "begin with this revision (default: now)" },
 	{ "count", 'n', "N", "exit after N events" },
+	OPTION_SERIALIZABLE,
 	OPTION_END
 };
 

@@ -18,7 +18,7 @@ use() {
 	device "$1" paxos_kv_lock
 	at "$2" "$1" open 1 5000
 }
-lives() { quietly_on 1 paxosctl kv lease list | grep -qw "$1"; }
+lives() { quietly_on 1 paxosctl kv lease list -s | grep -qw "$1"; }
 gone() { not lives "$1"; }
 
 it_is_there() {

@@ -392,7 +392,7 @@ who_loses_a_lease_by_force_loses_the_command_at_once() {
 	until_true test -s "$work/taken"
 	before=$(tail -n 1 "$work/taken")
 	lease=$(kv 1 get --prefix lock/taken/ | sed -n 's,^lock/taken/x\([0-9]*\) .*,\1,p')
-	kv 1 lease revoke "$lease"
+	kv 1 lease revoke --reserved "$lease"
 	until_true is_still "$work/taken"
 	awk -v before="$before" '{ last = $1 } END { exit !(last < before + 30) }' \
 		"$work/taken"

@@ -268,7 +268,7 @@ a_lease_that_a_person_ends_is_lost_with_the_next_keep() {
 	tell 5 lock torn 60000 0
 	lease=$(quietly_on 1 paxosctl kv get --prefix lock/torn/ |
 		sed -n 's,lock/torn/x\([0-9]*\).*,\1,p')
-	on 1 paxosctl kv lease revoke "$lease"
+	on 1 paxosctl kv lease revoke --reserved "$lease"
 	until_true says 5 lost 1
 	fails 'Key has expired' tell 5 release
 }
@@ -399,7 +399,7 @@ items_are_awaited_delayed_and_buried() {
 	tell 5 ack q
 	count_is 1 queue/q/order.dead/
 	on 1 paxosctl kv lease list >"$work/leases"
-	on 1 paxosctl kv lease revoke "$(awk '{ print $1 }' "$work/leases")"
+	on 1 paxosctl kv lease revoke --reserved "$(awk '{ print $1 }' "$work/leases")"
 	tell 5 take q 0 2
 	says 5 value third
 	tell 5 ack q

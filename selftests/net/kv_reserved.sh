@@ -65,15 +65,18 @@ users_delete_them_by_prefix() {
 	kv get dlm/cluster/2
 }
 
-deleting_keys_of_etcds_clients_prints_a_warning() {
-	kv txn 'then' put etcd/a 1 put etcd/b 2 put etcd/c 3 put etcd/d 4
-	kv txn 'then' get x else del-prefix et 2>"$work/said"
-	not grep warning "$work/said"
-	refused 0 "warning: .* 1 key of etcd's" kv txn 'then' del-prefix etcd/d
-	refused 0 "warning: .* 1 key of etcd's" kv del --prefix etcd/c
-	refused 0 "warning: .* 2 keys of etcd's" kv del --prefix e
+the_keys_of_gateways_survive_a_prefix_that_includes_them() {
+	kv txn --reserved 'then' put /etcd-auth/5/etcd/state on put /gateways/consul/my/consul/ '' \
+		put my/consul/acl on put /config/colour blue
+	kv del --prefix / | grep '^1 deleted' >&2
+	refused 1 'a key of a gateway' kv put my/consul/acl off
+	# With --reserved, the tool sends what any program would.
+	refused 1 "a gateway's keys" kv del --reserved --prefix /
+	refused 1 "a gateway's keys" kv del --reserved m --to n
+	kv del --reserved --prefix my/consul/ | grep '^1 deleted' >&2
+	kv get /etcd-auth/5/etcd/state
 }
 
 run_tests users_put_keys_below_the_prefixes_of_recipes the_tool_ignores_them \
 	the_kernel_ignores_them the_DLM_ignores_them only_registered_services_are_protected \
-	users_delete_them_by_prefix deleting_keys_of_etcds_clients_prints_a_warning
+	users_delete_them_by_prefix the_keys_of_gateways_survive_a_prefix_that_includes_them

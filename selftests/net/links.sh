@@ -8,7 +8,7 @@
 . "${BASH_SOURCE[0]%/*}/reload.bash"
 
 granted() { field lease "$(quietly_on "$1" paxosctl -j kv lease grant 4s)"; }
-leases() { quietly_on 1 paxosctl kv lease list >"$work/leases"; }
+leases() { quietly_on 1 paxosctl kv lease list -s >"$work/leases"; }
 lives() { leases && grep -qw "$1" "$work/leases"; }
 gone() { leases && not grep -qw "$1" "$work/leases"; }
 measures() {

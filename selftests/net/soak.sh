@@ -97,7 +97,7 @@ memory_and_disk_end_flat() {
 		>/dev/null
 	writer 2 &
 	pids+=($!)
-	spawn 3 paxosctl kv watch --prefix soak/ >/dev/null
+	spawn 3 paxosctl kv watch -s --prefix soak/ >/dev/null
 	pids+=($!)
 	spawn 2 paxosctl lock soak -- sleep 86400
 	pids+=($!)

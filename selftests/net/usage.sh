@@ -10,7 +10,7 @@
 alice=(setpriv --reuid 1001 --regid 2000 --clear-groups --inh-caps=-all --bounding-set=-all)
 
 # put KEY BYTES [COMMAND...]
-put() { head -c "$2" /dev/zero | on 1 "${@:3}" paxosctl kv put -t 60s "$1"; }
+put() { head -c "$2" /dev/zero | on 1 "${@:3}" paxosctl kv put -t 60s --reserved "$1"; }
 del() { on 1 paxosctl kv del -t 60s --prefix "$1"; }
 says() { nap 900 && refused 0 "$1" on 2 paxosctl health; }
 shows() { nap 300 && refused 0 "warning: .*$1" on 1 paxosctl status; }

@@ -58,7 +58,7 @@ static void claim_failed(int error)
 static void claim_refuse(void)
 {
 	snprintf(claim.refusal, sizeof(claim.refusal),
-		 "Prefix = %s overlaps %s, which another gateway uses: choose another Prefix. If that gateway is gone for good, run: paxosctl kv del %s",
+		 "Prefix = %s overlaps %s, which another gateway uses: choose another Prefix. If that gateway is gone for good, run: paxosctl kv del --reserved %s",
 		 claim.gateway->settings.prefix, claim_prefix(claim.rival), claim.rival);
 	claim.settled = true;
 	if (claim.waited_for)

@@ -323,7 +323,7 @@ revoked_leases_do_not_let_two_standbys_start_early() {
 	signal STOP m1
 	for lease in $(on 3 paxosctl -j kv get --prefix dlm/failover/app/ |
 		grep -oE '"lease":"?[1-9][0-9]*' | tr -dc '0-9\n' | sort -u); do
-		on 3 paxosctl kv lease revoke "$lease"
+		on 3 paxosctl kv lease revoke --reserved "$lease"
 	done
 	sleep 1
 	signal CONT m1

@@ -163,14 +163,14 @@ def test_member_lists_during_an_upgrade():
     hosts, old = cluster(), "http://old:2379"
     new = hosts.prepare("etcd")
     for member in 1, 2:
-        new.paxosctl("kv", "put", f"etcd-urls/{member}", old)
+        new.paxosctl("kv", "put", "--reserved", f"etcd-urls/{member}", old)
     other = hosts.start("etcd", "Prefix = other/")
     until(lambda: "of/1/other/" in new.paxosctl("kv", "get", "--prefix", "etcd-urls/"))
     equal(urls(other), [f"http://{other.address}"])
     assert old in new.paxosctl("kv", "get", "etcd-urls/1")
 
     new = cluster().start("etcd", "Prefix = only/")
-    new.paxosctl("kv", "put", "etcd-urls/2", old)
+    new.paxosctl("kv", "put", "--reserved", "etcd-urls/2", old)
     until(lambda: new.address in new.paxosctl("kv", "get", "--prefix", "etcd-urls/1"))
     equal(urls(new), [f"http://{new.address}", old])
 
@@ -183,11 +183,13 @@ def test_prefixes_must_not_overlap():
         gateway = hosts.prepare(kind, f"Prefix = {prefix}", member=2)
         done = subprocess.run([gateway.program, gateway.config], env=gateway.env, text=True,
                               capture_output=True, timeout=launch.PATIENCE)
-        assert done.returncode > 0 and "kv del /gateways/etcd/apps/etcd/" in done.stderr, done
+        assert done.returncode > 0 and "kv del --reserved /gateways/etcd/apps/etcd/" in done.stderr, done
     # As if an earlier release had served it.
     etcd.paxosctl("kv", "put", "apps/old", "")
     outer = hosts.start("etcd", "Prefix = apps/")
     until(lambda: "can change the keys of the other" in outer.log())
+    assert "error" in outer.etcd("kv/deleterange", key=b"\0", range_end=b"\0")
+    equal(etcd.etcd("kv/deleterange", key=b"\0", range_end=b"\0")["deleted"], "1")
 
 
 def test_a_start_that_fails_claims_no_prefix():

@@ -161,6 +161,7 @@ static void test_wrong(void **state)
 		{ "Prefix = etcd", "end with /" },
 		{ "Prefix = /", "end with /" },
 		{ "Prefix = lock/mine/", "another prefix" },
+		{ "Prefix = etcd-urls/", "another prefix" },
 		{ "Advertise = db1:2379", "a URL" },
 		{ "Metrics = /x", ".prom" },
 		{ "AllowSnapshot = root", "yes or no" },

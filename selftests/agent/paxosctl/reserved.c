@@ -81,22 +81,21 @@ static void only_what_recipes_write_is_reserved(void **state)
 #define PREFIX(key)	{ PAXOS_KV_OPERATION_DELETE_PREFIX, key, NULL, 0 }
 #define RANGE(key, end)	{ PAXOS_KV_OPERATION_DELETE_RANGE, key, end, 0 }
 
-static int checked(const struct operation *operation, bool forced,
-		   struct served *served)
+static int checked(const struct operation *operation, bool forced)
 {
+	static const struct paxos_pair pairs[] = {
+		{ .key = { "/gateways/", 10 } }, { .key = { "/gateways/etcd/my/etcd/", 23 } },
+	};
+	struct paxos_result claims = { .pairs = pairs, .n_pairs = 2 };
 	char *argv[] = { "kv", "del", "x", forced ? "--reserved" : NULL, NULL };
 	struct arguments arguments;
-	struct store store = { .arguments = &arguments };
-	int words, result;
+	struct store store = { .arguments = &arguments, .claims = &claims, .claims_latest = true };
+	int words;
 
 	assert_int_equal(arguments_parse(&arguments,
 					 command_find(3, argv, &words),
 					 2 + forced, argv + 1), 0);
-	*served = (struct served){ 0 };
-	result = check_operation(&store, operation, served);
-	if (!result)
-		warn_served(&store, served);
-	return result;
+	return check_operation(&store, operation);
 }
 
 static void plain_commands_change_only_users_keys(void **state)
@@ -105,53 +104,55 @@ static void plain_commands_change_only_users_keys(void **state)
 		{ "consul/value/a", "", 0 },
 		{ "dlm/x", "", 0 }, { "etcd/a", "", 0 }, { "etcd/b", "", 3 },
 		{ "lock/a/x7", "", 7 }, { "service/web/config", "", 0 },
-		{ "service/web/one", "", 8 }, { "zookeeper/a", "", 0 }, { 0 },
+		{ "service/web/one", "", 8 }, { "zookeeper/a", "", 0 },
+		{ "my/etcd/a", "", 0 }, { "/etcd-auth/5/etcd/state", "", 0 }, { 0 },
 	};
 	static const struct {
 		struct operation operation;
 		const char *complaint;	/* NULL: it may */
-		uint64_t etcd;
 	} cases[] = {
-		{ PUT("dlm/x", 0), NULL, 0 },
-		{ PUT("service/web/config", 0), NULL, 0 },
-		{ PUT("service/web/on", 0), NULL, 0 },
-		{ PUT("service/web/one", 9), NULL, 0 },
-		{ PUT("service/web/one", 0), "a key of a service", 0 },
-		{ PUT("lock/b/x1", 0), "'lock/b/x1' is a key of a lock", 0 },
-		{ DEL("service/web/one"), "a key of a service", 0 },
-		{ DEL("dlm/fence/5"), "a key of the DLM", 0 },
-		{ PREFIX(""), "an empty prefix matches every key", 2 },
-		{ PREFIX("serv"), "matches keys of a service", 0 },
-		{ PREFIX("service/web/c"), NULL, 0 },
-		{ PREFIX("dlm/"), NULL, 0 },
-		{ PREFIX("e"), NULL, 2 },
-		{ PREFIX("etcd/b"), NULL, 1 },
-		{ RANGE("", ""), "matches every key", 2 },
-		{ RANGE("a", "etcd/b"), NULL, 1 },
-		{ RANGE("f", "lock/a/x7"), NULL, 0 },
-		{ RANGE("lock/a/x7", "m"), "includes keys of a lock", 0 },
-		{ RANGE("lock/b", ""), "includes keys of a service", 0 },
+		{ PUT("dlm/x", 0), NULL },
+		{ PUT("service/web/config", 0), NULL },
+		{ PUT("service/web/on", 0), NULL },
+		{ PUT("service/web/one", 9), NULL },
+		{ PUT("service/web/one", 0), "a key of a service" },
+		{ PUT("lock/b/x1", 0), "'lock/b/x1' is a key of a lock" },
+		{ DEL("service/web/one"), "a key of a service" },
+		{ DEL("dlm/fence/5"), "a key of the DLM" },
+		{ PREFIX(""), "an empty prefix matches every key" },
+		{ PREFIX("serv"), "matches keys of a service" },
+		{ PREFIX("service/web/c"), NULL },
+		{ PREFIX("dlm/"), NULL },
+		{ PREFIX("e"), "keys of paxos-etcd" },
+		{ PREFIX("c"), "keys of paxos-consul" },
+		{ PREFIX("z"), "keys of paxos-zookeeper" },
+		{ PREFIX("/"), "keys of paxos-etcd's users" },
+		{ PREFIX("/config"), NULL },
+		{ PREFIX("my/"), "keys of a gateway" },
+		{ PREFIX("my/other"), NULL },
+		{ PUT("my/etcd/b", 0), "a key of a gateway" },
+		{ PUT("my/etcd", 0), NULL },
+		{ PUT("etcd-urls/1", 0), "a key of paxos-etcd" },
+		{ DEL("/gateways/etcd/etcd/"), "a key of the gateways" },
+		{ PREFIX("etcd/none"), "keys of paxos-etcd" },
+		{ RANGE("", ""), "matches every key" },
+		{ RANGE("d", "etcd/b"), "keys of paxos-etcd" },
+		{ RANGE("d", "etcd/a"), NULL },
+		{ RANGE("f", "lock/a/x7"), NULL },
+		{ RANGE("lock/a/x7", "m"), "includes keys of a lock" },
+		{ RANGE("lock/b", ""), "includes keys of a service" },
 	};
 	unsigned int i;
-	struct served served;
 
 	(void)state;
 	stored = some;
 	for (i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-		assert_int_equal(checked(&cases[i].operation, false, &served),
+		assert_int_equal(checked(&cases[i].operation, false),
 				 cases[i].complaint ? EXIT_ERROR : EXIT_FINE);
 		if (cases[i].complaint)
 			assert_non_null(strstr(complaint(), cases[i].complaint));
-		else
-			assert_int_equal(served.keys[GATEWAY_ETCD], cases[i].etcd);
-		assert_int_equal(checked(&cases[i].operation, true, &served),
-				 EXIT_FINE);
-		assert_int_equal(served.keys[GATEWAY_ETCD], cases[i].etcd);
+		assert_int_equal(checked(&cases[i].operation, true), EXIT_FINE);
 	}
-	assert_int_equal(checked(&(struct operation)PREFIX("z"), false, &served), EXIT_FINE);
-	assert_non_null(strstr(complaint(), "1 key of ZooKeeper's clients, below zookeeper/;"));
-	assert_int_equal(checked(&(struct operation)PREFIX("c"), false, &served), EXIT_FINE);
-	assert_non_null(strstr(complaint(), "1 key of Consul's clients, below consul/;"));
 }
 
 int test_reserved(void)

@@ -156,7 +156,7 @@ a_host_that_returns_during_the_claim_is_not_switched_off() {
 	until_true void 2 3 33
 	tc -n paxos-net qdisc del dev port2 root
 	not was_called 1
-	on 1 paxosctl kv lease revoke "$back"
+	on 1 paxosctl kv lease revoke --reserved "$back"
 	end 2
 }
 

@@ -74,7 +74,7 @@ kernel() {
 		echo "${BASH_REMATCH[1]}"
 }
 kernel_has() { [ "$(kernel "$1" "$2")" = "$3" ]; }
-alive() { [[ $(quietly_on 1 paxosctl kv lease list) =~ (^|[^0-9])$1([^0-9]|$) ]]; }
+alive() { [[ $(quietly_on 1 paxosctl kv lease list -s) =~ (^|[^0-9])$1([^0-9]|$) ]]; }
 # renews I: host I has just renewed its lease.
 renews() { [ "$(kernel "$1" age)" -lt $((TTL / 8)) ]; }
 # warns I PATTERN: so does status --check.

@@ -80,7 +80,7 @@ def test_one_bootstrap_wins_and_paxosctl_allows_another():
                          for each in gateways))
     equal(sorted(answer.status for answer in answers), [200, 403, 403])
     equal(until(lambda: gateways[0].log().count("bootstrap is open")), 1)
-    gateways[0].paxosctl("kv", "del", "consul/acl/bootstrap")
+    gateways[0].paxosctl("kv", "del", "--reserved", "consul/acl/bootstrap")
     until(lambda: gateways[0].log().count("bootstrap is open") == 2)
     secret = gateways[1].ok("PUT", "/v1/acl/bootstrap")["SecretID"]
     gateways[2].restart()

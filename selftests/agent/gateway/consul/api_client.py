@@ -496,8 +496,8 @@ def test_a_lease_may_end_while_a_long_commit_pauses():
         # The put answers its watch, so that it begins to plan before it learns of the lease's end.
         with frozen(member):
             member.fault("none", "release")
-            member.paxosctl("kv", "put", "consul/other", "[]")
-            member.paxosctl("kv", "lease", "revoke", str(lease))
+            member.paxosctl("kv", "put", "--reserved", "consul/other", "[]")
+            member.paxosctl("kv", "lease", "revoke", "--reserved", str(lease))
         return b"expired" in commit.result(PATIENCE).body
 
     until(overtaken)

@@ -141,7 +141,7 @@ def test_requests_and_the_store_cannot_give_a_command() -> None:
     record = json.loads(gateway.paxosctl("kv", "get", key).removeprefix(key))
     record["Agent"]["Args"] = ["echo", "store"]
     for name in "c", "d":
-        gateway.paxosctl("kv", "put", key[:-1] + name,
+        gateway.paxosctl("kv", "put", "--reserved", key[:-1] + name,
                          json.dumps(dict(record, CheckID=name, Status="warning", Output="")))
     reaches(gateway, c="passing", d="critical")
     equal(stored(gateway, "Output"), {"c": "file\n", "d": "No local file defines this script"})

@@ -231,7 +231,7 @@ def test_a_gateway_stops_if_its_name_was_taken_while_it_was_away():
 def test_a_new_member_takes_the_name_of_the_one_that_it_replaces():
     gateway, = start()
     gateway.stop()
-    gateway.paxosctl("kv", "put", "consul/alive/node1", '{"Member": 7}')
+    gateway.paxosctl("kv", "put", "--reserved", "consul/alive/node1", '{"Member": 7}')
     gateway.start()
     until(lambda: "TTL" in gateway.paxosctl("kv", "get", "consul/alive/node1"))
 
@@ -241,7 +241,7 @@ def test_records_that_no_gateway_has_written_hold_up_nothing():
     for key, value in (("guard/node1", "junk"), ("delay/k", "junk"),
                        ("delay/l", json.dumps({"Node": "x" * 300})),
                        ("session/a", '{"ID": "b", "Node": "node1", "TTL": "1s"}')):
-        gateway.paxosctl("kv", "put", f"consul/{key}", value)
+        gateway.paxosctl("kv", "put", "--reserved", f"consul/{key}", value)
     until(lambda: "consul/delay/" not in gateway.paxosctl("kv", "get", "--prefix", "consul/"))
     equal(sessions(gateway), [])
     equal(gateway.ok("PUT", f"/v1/kv/k?acquire={session(gateway)}"), True)

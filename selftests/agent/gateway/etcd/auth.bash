@@ -99,7 +99,7 @@ users_and_tokens_survive_a_restart() {
 
 another_prefix_has_its_own_users() {
 	# One within another is served only if it is in use already.
-	on_host_1 'paxosctl kv put -g 1 auth/user/old 1'
+	on_host_1 'paxosctl kv put -g 1 --reserved auth/user/old 1'
 	serve 3 auth/user
 	[ -z "$(at=localhost:20010 ctl user list)" ]
 }
@@ -124,7 +124,7 @@ enabling_again_ends_old_tokens() {
 }
 
 a_lost_root_password_can_be_replaced() {
-	on_host_1 'paxosctl kv del -g 1 /etcd-auth/5/auth/state'
+	on_host_1 'paxosctl kv del -g 1 --reserved /etcd-auth/5/auth/state'
 	echo new | at=$one ctl user passwd root --interactive=false
 	at=$one ctl auth enable
 	at=$two ctl --user root:new get secret

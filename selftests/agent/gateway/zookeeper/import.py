@@ -357,7 +357,7 @@ def level_5_takes_long_paths():
 
 def a_target_in_use_is_refused():
     source.ok(raw.create("/new"))
-    gateways[0].paxosctl("kv", "put", "etcd/other", "stays")
+    gateways[0].paxosctl("kv", "put", "--reserved", "etcd/other", "stays")
     client = connect(gateways[0])
     ends(start("--replace"), 1, "1 session")
     do(client, [raw.create("/old"), raw.create("/old/child"), raw.set_data("/", b"old")])

@@ -125,7 +125,7 @@ def test_expiry_removes_all_nodes_in_one_revision():
     events(zk)
     revision = store(other)["revision"]
     # The leader proposes the same when a lease runs out.
-    other.paxosctl("kv", "lease", "revoke", str(mortal.session))
+    other.paxosctl("kv", "lease", "revoke", "--reserved", str(mortal.session))
     equal(len([kind for kind, _ in events(zk) if kind == Change.DELETED]), 51)
     p, q = zk.ok(exists("/p")), zk.ok(exists("/q"))
     equal(p, before["/p"]._replace(cversion=101, num_children=1, pzxid=revision + 1))
@@ -267,7 +267,7 @@ def test_an_old_session_revokes_nothing_once_the_feed_follows_the_restore():
     until(lambda: fault(gateway))
     with leases_untouched(gateway):
         restore(gateway)
-        other.paxosctl("kv", "put", "zookeeper/wake", "")
+        other.paxosctl("kv", "put", "--reserved", "zookeeper/wake", "")
 
 
 def test_an_old_session_renews_nothing_after_a_restore():
