@@ -60,3 +60,12 @@ int whole_file_sync(const char *path)
 		close(fd);
 	return result ?: whole_file_settle(path);
 }
+
+int whole_file_hide(int fd)
+{
+	struct stat file;
+
+	if (fstat(fd, &file) || !S_ISREG(file.st_mode) || !(file.st_mode & 077))
+		return 0;
+	return fchmod(fd, file.st_mode & 0700);
+}

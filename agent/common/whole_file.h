@@ -16,5 +16,12 @@ int whole_file_write(const char *path, const char *text, size_t size);
 int whole_file_settle(const char *path);
 /* The same, after syncing the file itself. */
 int whole_file_sync(const char *path);
+/*
+ * Before a secret is written to @fd: if that is a regular file, which a shell may have created
+ * with any umask, only its owner may use it from now on. 0, or -1 with errno.
+ */
+int whole_file_hide(int fd);
+#define WHOLE_FILE_NOT_HIDDEN \
+	"other users can read the output file, and its mode cannot be changed (%m): use another"
 
 #endif

@@ -55,13 +55,10 @@ static int copy_bytes(const struct taken *from, int to)
 {
 	struct pollfd room = { .fd = to, .events = POLLOUT };
 	static char bytes[1 << 16];
-	struct stat file;
 	off_t at = 0;
 	ssize_t n;
 
-	/* The shell has created it with its own umask. */
-	if (!fstat(to, &file) && S_ISREG(file.st_mode) && file.st_mode & 077 &&
-	    fchmod(to, file.st_mode & 0700))
+	if (whole_file_hide(to))
 		complain("other users may read the backup: cannot change its mode: %s",
 			 strerror(errno));
 	while ((n = taken_read(from, bytes, sizeof(bytes), at)) > 0) {

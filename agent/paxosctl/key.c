@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "common/config.h"
+#include "common/whole_file.h"
 #include "key.h"
 #include "print.h"
 
@@ -17,6 +18,8 @@ int run_genkey(const struct arguments *arguments)
 	uint8_t key[PAXOS_KEY_SIZE];
 	char text[BASE64_SIZE];
 
+	if (whole_file_hide(STDOUT_FILENO))
+		return wrong(arguments, WHOLE_FILE_NOT_HIDDEN);
 	if (getrandom(key, sizeof(key), 0) != sizeof(key))
 		return wrong(arguments, "cannot get random bytes: %s",
 			     strerror(errno));

@@ -9,6 +9,7 @@
 #include "common/config_lines.h"
 #include "common/relay.h"
 #include "common/say.h"
+#include "common/whole_file.h"
 #include "kernel/configuration.h"
 #include "kernel/members.h"
 #include "membership/execute.h"
@@ -266,6 +267,10 @@ int invite(const struct config *config, const char *path, const char *text)
 	}
 	if (isatty(STDOUT_FILENO)) {
 		say_error("the output contains the key: redirect it to a file or a pipe");
+		return -1;
+	}
+	if (whole_file_hide(STDOUT_FILENO)) {
+		say_error(WHOLE_FILE_NOT_HIDDEN);
 		return -1;
 	}
 	result = invite_with(&netlink, config, path, &address);
