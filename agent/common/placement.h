@@ -31,6 +31,7 @@
 #define PLACEMENT_KEY	128
 #define PLACEMENT_TEXT	256
 #define PLACEMENT_LINE	512
+#define PLACEMENT_CHECK	"the check fails"	/* after this and a colon, text is private */
 #define PLACEMENT_TRIES	3	/* on each host */
 #define PLACEMENT_NEVER	UINT32_MAX	/* the stop time of a host whose stop has failed */
 

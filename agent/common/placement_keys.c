@@ -74,9 +74,13 @@ static void take_field(struct placement *placement, const char *field, uint8_t i
 		       const struct paxos_pair *pair)
 {
 	struct placement_host *host = &placement->hosts[id];
-	char value[PLACEMENT_LINE];
+	char value[PLACEMENT_LINE], *check;
 
 	copy_printable(value, sizeof(value), pair->value);
+	/* 1.6 stored a check's output, and a failure stays on record. */
+	check = strstr(value, PLACEMENT_CHECK ":");
+	if (check)
+		check[strlen(PLACEMENT_CHECK)] = '\0';
 	if (id && !strcmp(field, "host")) {
 		parse_report(&host->report, value);
 	} else if (id && !strcmp(field, "failed")) {

@@ -11,7 +11,7 @@
 
 #define NOT_RUN	127
 
-static void execute(const char *const words[], int output)
+static void execute(const struct job *job, const char *const words[], int output)
 {
 	sigset_t none;
 
@@ -23,7 +23,8 @@ static void execute(const char *const words[], int output)
 	dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
 	dup2(output, STDOUT_FILENO);
 	dup2(output, STDERR_FILENO);
-	execvp(words[0], (char **)words);
+	if (!job->script || !setenv(JOB_SCRIPT, job->script, 1))
+		execvp(words[0], (char **)words);
 	dprintf(STDERR_FILENO, "cannot run %s: %m", words[0]);
 	_exit(NOT_RUN);
 }
@@ -90,7 +91,7 @@ static int spawn(struct job *job, const char *const words[])
 	const pid_t child = pipe2(ends, O_CLOEXEC) ? -1 : fork();
 
 	if (!child)
-		execute(words, ends[1]);
+		execute(job, words, ends[1]);
 	if (child < 0) {
 		snprintf(job->output, sizeof(job->output), "cannot run %s: %m", words[0]);
 	} else {

@@ -9,13 +9,16 @@
 #include <sys/types.h>
 
 #define JOB_KILLED	(-1)
+#define JOB_REASON	256
+#define JOB_SCRIPT	"PAXOS_SCRIPT"
 
 /**
- * struct job - the caller sets the first four fields
+ * struct job - the caller sets the first five fields
  * @timeout: in ms; then its process group is killed
  * @cancelled: if not NULL, it is also killed once this returns true
  * @hung: if not NULL, remembers a process that outlives SIGKILL; no other starts meanwhile
  * @logged: log its output
+ * @script: if not NULL, it gets this in the variable JOB_SCRIPT, which other users cannot see
  * @output: the end of what it wrote
  * @reason: the last line of that, printable; or how it ended
  */
@@ -24,9 +27,10 @@ struct job {
 	bool (*cancelled)(void);
 	pid_t *hung;
 	bool logged;
+	const char *script;
 
 	char output[4096];
-	char reason[256];
+	char reason[JOB_REASON];
 };
 
 /* Returns the exit status, or JOB_KILLED. */

@@ -26,10 +26,11 @@ enum verdict {
  * @stopping: since when the service is being stopped, or 0
  * @lock: keeps other services of this host from using the part, or -1
  * @hung: see struct job
- * @why: the reason for the last verdict, unless that was good
+ * @why: the reason for the last verdict, unless that was good; all users of all hosts see it
  * @claim: a standby's exclusive descriptor of the disk, or -1
  * @unclosed: the last attempt to close the volume failed
  * @unqueued: a disk that was told not to queue I/O, or 0
+ * @logged: the output of a check that keeps failing, as last logged
  */
 struct part {
 	const struct part_spec *spec;
@@ -44,6 +45,7 @@ struct part {
 	dev_t unqueued;
 	struct floating *floating;
 	unsigned int restarts;
+	char logged[JOB_REASON];
 };
 
 /**

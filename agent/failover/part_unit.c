@@ -130,12 +130,21 @@ static enum verdict unit_stop(struct part *part, struct job *job)
 
 const struct part_ops unit_ops = { .start = unit_start, .look = unit_look, .stop = unit_stop };
 
-/* The command is not quoted: it may contain a password. */
+/* The command and its output may contain a password. Only the journal gets the output. */
 static enum verdict check_look(struct part *part, struct job *job)
 {
-	if (part->started && JOB(job, "/bin/sh", "-c", part->spec->name))
-		return part_verdict(part, VERDICT_UNCHECKED, "the check fails: %s", job->reason);
-	return VERDICT_GOOD;
+	int status;
+
+	job->script = part->spec->name;
+	status = part->started ?
+		 JOB(job, "/bin/sh", "-c", "eval \"unset " JOB_SCRIPT "; $" JOB_SCRIPT "\"") : 0;
+	if (status && strcmp(part->logged, job->reason))
+		say_warning(PLACEMENT_CHECK ": %s", job->reason);
+	strcpy(part->logged, status ? job->reason : "");
+	if (status == JOB_KILLED)
+		return part_verdict(part, VERDICT_UNCHECKED, PLACEMENT_CHECK " (%s)", job->reason);
+	return part_verdict(part, status ? VERDICT_UNCHECKED : VERDICT_GOOD,
+			    PLACEMENT_CHECK " (exit status %d; see that host's journal)", status);
 }
 
 const struct part_ops check_ops = { .look = check_look };

@@ -40,6 +40,20 @@ static void keys_are_grouped_and_strange_ones_are_harmless(void **state)
 	assert_false(placement_next(&service, &list, &at));
 }
 
+static void the_output_of_a_check_is_not_read_from_the_store(void **state)
+{
+	const struct paxos_pair pairs[] = {
+		PAIR("a/failed/1", "3 the check fails: hunter2"),
+		PAIR("a/host/2", "running settled=0 digest=f name=x trouble=the check fails: hunter2"),
+	};
+	const struct paxos_result list = { .pairs = pairs, .n_pairs = 2 };
+
+	(void)state;
+	assert_true(placement_next(&service, &list, &(size_t){ 0 }));
+	assert_string_equal(service.hosts[1].failure, "the check fails");
+	assert_string_equal(service.hosts[2].report.trouble, "the check fails");
+}
+
 static void draw_service(void)
 {
 	service = (struct placement){ .name = "a", .known = true, .owner = 1 };
@@ -123,6 +137,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(keys_are_grouped_and_strange_ones_are_harmless),
+		cmocka_unit_test(the_output_of_a_check_is_not_read_from_the_store),
 		cmocka_unit_test(a_healthy_service_comes_to_rest_on_a_fit_host),
 		cmocka_unit_test(a_volume_is_stuck_only_with_the_holder_that_said_so),
 		cmocka_unit_test(a_host_holds_the_service_until_its_units_have_stopped),
