@@ -15,6 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "bundle.h"
+#include "common/placement.h"
 #include "destination.h"
 #include "print.h"
 
@@ -22,6 +23,13 @@
 #define PART_MAX	(16 << 20)
 #define BLOCK		512
 #define PARTS		(sizeof(parts) / sizeof(*parts))
+
+/* Users may call their own units paxos-*, and a Check or a fence agent may log by itself. */
+#define UNITS		"paxosd@* paxos-access.* paxos-backup@* paxos-consul.* paxos-dlm.service " \
+			"paxos-dlm-wait.* paxos-etcd.* paxos-failover@* paxos-md@* paxos-vg@* " \
+			"paxos-volume@* paxos-volume-stop@* paxos-zookeeper.*"
+#define PROGRAMS	"paxosd paxosctl paxos-access paxos-consul paxos-dlm paxos-etcd " \
+			"paxos-failover paxos-zookeeper systemd systemd-coredump sh lvm mdadm"
 
 /* $1 is the group, or 0 for all; $2 is a part's script. ctl is this very program. */
 static const char prelude[] =
@@ -45,11 +53,13 @@ static const struct part {
 	{ "versions.txt", "ctl --version; paxosd --version; uname -a; grep -s ^PRETTY /etc/os-release;"
 			  "grep -H . /sys/module/*paxos*/version /sys/module/paxos/parameters/*" },
 	{ "configurations.txt", NULL },
-	{ "units.txt", "systemctl list-units --all --no-pager 'paxos*'" },
-	/* The output of a fence agent may include its password, and so may a wrong setting. */
-	{ "journal.txt", "journalctl --no-pager -o short-iso-precise -n 20000 -u 'paxos*' |"
-			 "sed 's/FenceCommand: .*/FenceCommand: (not shown)/;"
-			 "s/\\(\\.conf:[0-9]*: \\).*/\\1(not shown)/'" },
+	{ "units.txt", "set -f; systemctl list-units --all --no-pager " UNITS },
+	/* The output of a command may include a password, and so may a wrong line of any file. */
+	{ "journal.txt", "set -f; journalctl --no-pager -o short-iso-precise -n 20000"
+			 " $(printf ' -u %s' " UNITS ")"
+			 " $(printf ' -t %s' " PROGRAMS ") |"
+			 "sed -E 's,((FenceCommand|" PLACEMENT_CHECK
+			 "|(\\.conf| /[^ :]+):[0-9]+): ).*,\\1(not shown),'" },
 	{ "kernel.txt", "dmesg | grep -aE 'paxos|dlm: ' | grep -avi 'command line'" },
 	{ "network.txt", "ip address; ip -4 route show table all; ip -6 route show table all;"
 			 "cat /proc/net/dev /proc/net/snmp" },

@@ -48,6 +48,7 @@ it_has_what_a_maintainer_asks_for() {
 		[hunter2]
 	END
 	mock journalctl 'echo "paxos-dlm[7]: FenceCommand: login with hunter2"
+		echo "paxosd[6]: warning: service a is failing on host 1 (a): the check fails: hunter2"
 		echo "paxos-consul[8]: /etc/paxos/consul.conf:3: NodeMeta = hunter2"'
 	mock systemctl 'echo paxosd@one.service'
 	touch "$TAR"
