@@ -80,6 +80,17 @@ static _Noreturn void misused(void)
 	exit(EXIT_FAILURE);
 }
 
+/* Every user can read the arguments of a process. */
+static const char *take_secret(char *argument)
+{
+	const char *copy = strdup(argument);
+
+	if (!copy)
+		errx(EXIT_FAILURE, "out of memory");
+	explicit_bzero(argument, strlen(argument));
+	return copy;
+}
+
 static void read_flags(const struct command *command, int argc, char **argv)
 {
 	struct option known[FLAGS + 2] = { [FLAGS] = { "help", no_argument, NULL, 'h' } };
@@ -104,7 +115,9 @@ static void read_flags(const struct command *command, int argc, char **argv)
 		flag = found == 'c' ? flags : flags + index;
 		if (!(flag->commands & command->bit))
 			errx(EXIT_FAILURE, "%s takes no --%s", command->name, flag->name);
-		if (flag->text)
+		if (strstr(flag->name, "user") || strstr(flag->name, "password"))
+			*flag->text = take_secret(optarg);
+		else if (flag->text)
 			*flag->text = optarg;
 		else
 			*flag->on = true;
