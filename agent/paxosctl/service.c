@@ -18,6 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "child.h"
+#include "common/argument.h"
 #include "print.h"
 #include "recipe.h"
 
@@ -252,8 +253,10 @@ static int serve(struct service *service)
 int run_service_register(const struct arguments *arguments)
 {
 	const char *id = argument(arguments, "id");
+	char *const address = arguments->operands[1];
 	struct service service = {
-		.address = arguments->operands[1],
+		/* A URL may have a password or a token. */
+		.address = strpbrk(address, "@?") ? argument_hide(address) : address,
 		.check = arguments->n_operands > 2 ? arguments->operands + 2 :
 						     NULL,
 		.ttl = TTL_MS,

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "commands.h"
+#include "common/argument.h"
 #include "common/config_lines.h"
 #include "common/daemon.h"
 
@@ -80,17 +81,6 @@ static _Noreturn void misused(void)
 	exit(EXIT_FAILURE);
 }
 
-/* Every user can read the arguments of a process. */
-static const char *take_secret(char *argument)
-{
-	const char *copy = strdup(argument);
-
-	if (!copy)
-		errx(EXIT_FAILURE, "out of memory");
-	explicit_bzero(argument, strlen(argument));
-	return copy;
-}
-
 static void read_flags(const struct command *command, int argc, char **argv)
 {
 	struct option known[FLAGS + 2] = { [FLAGS] = { "help", no_argument, NULL, 'h' } };
@@ -116,7 +106,7 @@ static void read_flags(const struct command *command, int argc, char **argv)
 		if (!(flag->commands & command->bit))
 			errx(EXIT_FAILURE, "%s takes no --%s", command->name, flag->name);
 		if (strstr(flag->name, "user") || strstr(flag->name, "password"))
-			*flag->text = take_secret(optarg);
+			*flag->text = argument_hide(optarg);
 		else if (flag->text)
 			*flag->text = optarg;
 		else
