@@ -69,6 +69,11 @@ const char *settings_allow_plaintext(struct settings *settings, const char *valu
 	return settings_flag(&settings->allow_plaintext, value);
 }
 
+const char *settings_allow_anonymous(struct settings *settings, const char *value)
+{
+	return settings_flag(&settings->allow_anonymous, value);
+}
+
 const char *settings_path(char path[PATH_MAX], const char *value)
 {
 	if (value[0] != '/' || strlen(value) >= PATH_MAX)
@@ -199,6 +204,16 @@ static int check_tls(const struct settings *settings, struct config_lines *file)
 	return 0;
 }
 
+const char *settings_unguarded_place(const struct settings *settings)
+{
+	char *const *place;
+
+	for (place = settings->listen; place < settings->listen + settings->n_listen; place++)
+		if (settings_unguarded(settings, place_is_tls(*place)) && place_is_public(*place))
+			return *place;
+	return NULL;
+}
+
 static int parse(struct settings *settings, struct config_lines *file)
 {
 	const char *wrong;
@@ -213,7 +228,11 @@ static int parse(struct settings *settings, struct config_lines *file)
 	if (check_tls(settings, file))
 		return -1;
 	wrong = dialect.complete(settings);
-	return wrong ? config_fault(file, 0, "%s", wrong) : 0;
+	if (wrong)
+		return config_fault(file, 0, "%s", wrong);
+	wrong = dialect.tokens ? settings_unguarded_place(settings) : NULL;
+	return wrong ? config_fault(file, 0, "Listen = %s " SETTINGS_UNGUARDED, wrong,
+				    dialect.tokens) : 0;
 }
 
 int settings_read(struct settings *settings, const char *path, char *error,

@@ -23,6 +23,7 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
  * @listen: list of @n_listen: places, as place.h describes them
  * @metrics_listen: likewise
  * @allow_plaintext: also beyond loopback
+ * @allow_anonymous: other hosts need neither a token nor a certificate
  * @tokens: the dialect admits nobody without a token
  * @certificate, @private_key, @client_ca, @revocation_list, @cipher_priority: "": not set
  * @server_ca: signs the servers that a @remote gateway connects to; "": not set
@@ -44,6 +45,7 @@ struct settings {
 	char *metrics_listen[SETTINGS_LIST];
 	unsigned int n_metrics_listen;
 	bool allow_plaintext;
+	bool allow_anonymous;
 	bool tokens;
 	char certificate[PATH_MAX];
 	char private_key[PATH_MAX];
@@ -71,6 +73,19 @@ static inline bool settings_have_tls(const struct settings *settings)
 	return settings->certificate[0] || settings->server_ca[0];
 }
 
+/* Does nothing in the file stop unknown clients at a port that uses @tls, or does not? */
+static inline bool settings_unguarded(const struct settings *settings, bool tls)
+{
+	return !settings->allow_anonymous && !settings->tokens && !(tls && settings->client_ca[0]);
+}
+
+/* The first such place of Listen that other hosts can reach, or NULL. */
+const char *settings_unguarded_place(const struct settings *settings);
+
+/* Takes dialect.tokens. */
+#define SETTINGS_UNGUARDED \
+	"lets in anyone on other hosts: set %s, or ClientCA with https://, or AllowAnonymous = yes"
+
 /* Parse "yes" or "no"; the path of a file. Both return NULL, or what @value must be. */
 const char *settings_flag(bool *flag, const char *value);
 const char *settings_path(char path[PATH_MAX], const char *value);
@@ -83,6 +98,7 @@ const char *settings_user(struct settings *settings, const char *value);
 const char *settings_listen(struct settings *settings, const char *value);
 const char *settings_metrics_listen(struct settings *settings, const char *value);
 const char *settings_allow_plaintext(struct settings *settings, const char *value);
+const char *settings_allow_anonymous(struct settings *settings, const char *value);
 const char *settings_certificate(struct settings *settings, const char *value);
 const char *settings_private_key(struct settings *settings, const char *value);
 const char *settings_client_ca(struct settings *settings, const char *value);

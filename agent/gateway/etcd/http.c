@@ -182,7 +182,7 @@ static bool begin_call(struct http1 *http1, const struct method *method)
 		refusal_note(LIMIT_REQUEST_MEMORY);
 		refuse(http1, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
 	} else {
-		call_identify(http1->call, http1->token, http1->connection->peer);
+		call_identify(http1->call, http1->token, http1->connection);
 	}
 	return http1->call;
 }

@@ -20,7 +20,8 @@ void anonymous_identify(struct connection *connection, const char *token)
 {
 	const struct gate *gate = connection->wire->gate;
 
-	if (connection->anonymous && !connection->monitor && gate && gate->knows(token))
+	if (connection->anonymous && !connection->monitor && gate && gate->knows(token) &&
+	    !(connection->audience == AUDIENCE_ANYONE && gate->knows(NULL)))
 		anonymous_end(connection);
 }
 

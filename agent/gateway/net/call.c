@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 #include "carrier.h"
+#include "connection.h"
 #include "gateway/gateway.h"
 #include "gateway/refusal.h"
 
@@ -196,10 +197,11 @@ static bool keep(struct call *call, struct bytes *copy, const char *text)
 	return at;
 }
 
-void call_identify(struct call *call, const char *token, const char *name)
+void call_identify(struct call *call, const char *token, const struct connection *connection)
 {
+	call->credentials.audience = connection->audience;
 	if (!keep(call, &call->credentials.token, token) ||
-	    !keep(call, &call->credentials.name, name)) {
+	    !keep(call, &call->credentials.name, connection->peer)) {
 		refusal_note(LIMIT_REQUEST_MEMORY);
 		call_fail(call, GRPC_RESOURCE_EXHAUSTED, "too many requests at a time");
 	}

@@ -38,11 +38,11 @@ struct call *call_new(struct wire *wire, const struct method *method,
 /*
  * Each of these may end the call: @stream knows.
  *
- * call_identify(): before the first request; see struct credentials. Either may be NULL.
+ * call_identify(): before the first request; see struct credentials. @token may be NULL.
  * call_closed(): the client sends no more. call_gone(): it does not listen any more,
  * and @stream must not be used again.
  */
-void call_identify(struct call *call, const char *token, const char *name);
+void call_identify(struct call *call, const char *token, const struct connection *connection);
 void call_take(struct call *call, const void *request);
 void call_closed(struct call *call);
 void call_gone(struct call *call);
@@ -53,10 +53,14 @@ void call_room(struct call *call);
 /* Bytes that it takes of the budget for requests. */
 size_t call_memory(struct call *call);
 
-/* The @token that the client sent, and the @name in its certificate; either may be empty. */
+/*
+ * The @token that the client sent, and the @name in its certificate; either may be empty.
+ * @audience is that of its connection.
+ */
 struct credentials {
 	struct bytes token;
 	struct bytes name;
+	enum wire_audience audience;
 };
 
 /**

@@ -42,6 +42,7 @@ extern const struct protocol http1, http2;
  * struct connection - of a client
  * @peer: the common name in the client's certificate, which was verified; or NULL
  * @origin: NULL unless it came from a listener
+ * @audience: of that listener; AUDIENCE_CHOSEN unless settings_unguarded()
  * @tls: NULL for plain text
  * @monitor: it came to MetricsListen: HTTP/1 only, and the dialect must serve no data
  * @protocol: NULL until the first bytes tell
@@ -67,6 +68,7 @@ struct connection {
 	int fd;
 	char *peer;
 	struct origin *origin;
+	enum wire_audience audience;
 	struct tls *tls;
 	bool monitor;
 	const struct protocol *protocol;

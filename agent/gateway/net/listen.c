@@ -125,11 +125,25 @@ static int take_client(sd_event_source *source, int fd, uint32_t revents,
 	setsockopt(client, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 	setsockopt(client, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
 	connection = connection_accept(wire, client, listener->kind);
-	if (connection)
-		connection->origin = origin;
-	else
+	if (!connection) {
 		origin_put(origin);
+		return 0;
+	}
+	connection->origin = origin;
+	if (settings_unguarded(&wire->gateway->settings, listener->kind == WIRE_TLS))
+		connection->audience = listener->audience;
 	return 0;
+}
+
+static enum wire_audience audience_of(const struct settings *settings, int fd, enum wire_kind kind)
+{
+	union place place = { .any.sa_family = AF_UNSPEC };
+	socklen_t length = sizeof(place);
+
+	getsockname(fd, &place.any, &length);
+	if (place.any.sa_family == AF_UNIX || (kind == WIRE_TLS && settings->client_ca[0]))
+		return AUDIENCE_CHOSEN;
+	return is_loopback(&place) ? AUDIENCE_LOCAL : AUDIENCE_ANYONE;
 }
 
 /* Takes over @fd. 0, or -1 with errno. */
@@ -149,7 +163,9 @@ static int watch(struct gateway *gateway, int fd, enum wire_kind kind)
 	}
 	sd_event_source_set_io_fd_own(source, true);
 	sd_event_source_set_enabled(source, SD_EVENT_OFF);
-	*listener = (struct listener){ wire, source, kind };
+	*listener = (struct listener){
+		wire, source, kind, audience_of(&gateway->settings, fd, kind),
+	};
 	wire->n_listeners++;
 	return 0;
 }
@@ -276,6 +292,7 @@ static int open_port(const char *key, char *const *places, unsigned int n, const
 /* Why the socket @fd of systemd cannot be used, or NULL. */
 static const char *refuse_given(const struct settings *settings, int fd, bool tls)
 {
+	static char unguarded[192];
 	union place place;
 	socklen_t length = sizeof(place);
 
@@ -285,7 +302,10 @@ static const char *refuse_given(const struct settings *settings, int fd, bool tl
 		return "has FileDescriptorName=https, so Certificate must be set";
 	if (!tls && !is_loopback(&place) && !settings->allow_plaintext)
 		return "lets other hosts connect without TLS: give it FileDescriptorName=https, or set AllowPlaintext = yes";
-	return NULL;
+	if (!dialect.tokens || is_loopback(&place) || !settings_unguarded(settings, tls))
+		return NULL;
+	snprintf(unguarded, sizeof(unguarded), SETTINGS_UNGUARDED, dialect.tokens);
+	return unguarded;
 }
 
 /* Sockets of .socket units. Returns how many there are, or less than 0. */
@@ -379,10 +399,9 @@ static void warn_if_open(const struct gateway *gateway)
 
 		any_tls |= tls;
 		length = sizeof(place);
-		if (listener->kind == WIRE_MONITOR ||
-		    (tls && (settings->client_ca[0] || settings->tokens)) ||
-		    getsockname(sd_event_source_get_io_fd(listener->source), &place.any, &length) ||
-		    is_loopback(&place))
+		if (listener->kind == WIRE_MONITOR || listener->audience != AUDIENCE_ANYONE ||
+		    (tls && settings->tokens) ||
+		    getsockname(sd_event_source_get_io_fd(listener->source), &place.any, &length))
 			continue;
 		wire->exposed = true;
 		say_warning("%s %s: %s", address_name(&place.ip, name),

@@ -48,6 +48,13 @@ enum wire_kind {
 	WIRE_MONITOR,	/* MetricsListen */
 };
 
+/* Who can connect to one. */
+enum wire_audience {
+	AUDIENCE_CHOSEN,	/* those who may open the unix socket, or have a certificate */
+	AUDIENCE_LOCAL,		/* every user of this host */
+	AUDIENCE_ANYONE,
+};
+
 /* What metrics.c reads from another thread. */
 struct wire_counters {
 	uint64_t connections;
@@ -114,6 +121,7 @@ struct wire {
 		struct wire *wire;
 		sd_event_source *source;
 		enum wire_kind kind;
+		enum wire_audience audience;
 	} listeners[2 * SETTINGS_LIST];
 	unsigned int n_listeners;
 	bool given;

@@ -20,6 +20,6 @@ const struct format format_etcd = {
 	.samples = {
 		{ "main.conf",
 		  GATEWAY_SAMPLE "?Advertise = https://db1:2379|?ProgressInterval = <5s~99ms>|"
-		  "?MaxTxnOps = <256~4097>|?AllowSnapshot = no|" },
+		  "?MaxTxnOps = <256~4097>|?AllowSnapshot = no|?AllowAnonymous = <yes~maybe>|" },
 	},
 };

@@ -2,6 +2,7 @@
 /* zookeeper.conf and its file of users. What is accepted is within its manual's limits. */
 #include <sasl/sasl.h>
 #include "format.h"
+#include "gateway/net/place.h"
 #include "gateway/settings.h"
 #include "gateway/zookeeper/options.h"
 #include "gateway/zookeeper/users.h"
@@ -37,10 +38,14 @@ static int zookeeper_read(void)
 		defaults = options;
 	options = defaults;
 	wants_sasl = false;
-	if (!gateway_read(&settings))
+	if (!gateway_read(&settings)) {
+		for (unsigned int i = 0; i < settings.n_listen; i++)
+			REQUIRE(!place_is_public(settings.listen[i]) || settings.allow_anonymous ||
+				(place_is_tls(settings.listen[i]) && *settings.client_ca));
 		settings_free(&settings);
-	else if (!wants_sasl)
+	} else if (!wants_sasl) {
 		return -1;
+	}
 	REQUIRE(options.min_timeout >= 100 && options.min_timeout <= options.max_timeout);
 	REQUIRE(options.max_timeout <= 3600000);
 	REQUIRE(options.reap_interval >= 100 && options.reap_interval <= 3600000);
@@ -56,7 +61,8 @@ const struct format format_zookeeper = {
 	.read = zookeeper_read,
 	.samples = {
 		{ "main.conf",
-		  GATEWAY_SAMPLE "?MinSessionTimeout = <2s~61s>|?MaxSessionTimeout = 1min|"
+		  GATEWAY_SAMPLE "AllowAnonymous = <yes~no>|"
+		  "?MinSessionTimeout = <2s~61s>|?MaxSessionTimeout = 1min|"
 		  "?MaxRequestSize = <1535K~1536K~63K>|"
 		  "?ReapInterval = 500ms|?SuperDigest = super:D/InIHSb7yEEbrWz8b9l71RjZJU=|"
 		  "?SASLUserFile = /etc/paxos/users\nRequireSASL = yes|"

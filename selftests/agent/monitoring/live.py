@@ -26,8 +26,9 @@ PROMETHEUS = 9090
 PORTS = {"node": 9100, "clients": 2000, "metrics": 2001}
 NODE, CLIENTS, METRICS = map(hosts.ports, range(3))
 GATEWAYS = {1: "etcd", 2: "zookeeper", 3: "consul"}
-SETTINGS = "Listen = 0.0.0.0:2000\nMetricsListen = 0.0.0.0:2001\nAllowPlaintext = yes\nQuota = 8M\n"
-CONSUL = "AllowAnonymous = yes\nNodeName = three\nNodeTimeout = 600s\nDNSListen = none\n"
+SETTINGS = ("Listen = 0.0.0.0:2000\nMetricsListen = 0.0.0.0:2001\nAllowPlaintext = yes\n"
+            "AllowAnonymous = yes\nQuota = 8M\n")
+CONSUL = "NodeName = three\nNodeTimeout = 600s\nDNSListen = none\n"
 # What etcd's mixin uses, without those that the manual lists as missing.
 MIXIN = """etcd_disk_wal_fsync_duration_seconds_bucket etcd_mvcc_db_total_size_in_bytes
     etcd_mvcc_db_total_size_in_use_in_bytes etcd_network_client_grpc_received_bytes_total

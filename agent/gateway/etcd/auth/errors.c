@@ -4,11 +4,11 @@
 
 #define INVALID(text)	{ GRPC_INVALID_ARGUMENT, "etcdserver: " text, "InvalidArgument" }
 #define UNMET(text)	{ GRPC_FAILED_PRECONDITION, "etcdserver: " text, "FailedPrecondition" }
+#define DENIED(text)	{ GRPC_PERMISSION_DENIED, text, "PermissionDenied" }
 #define UNKNOWN(text)	{ GRPC_UNKNOWN, text, "Unknown" }
 
 const struct auth_refusal auth_refusals[] = {
-	[AUTH_DENIED] = { GRPC_PERMISSION_DENIED, "etcdserver: permission denied",
-			  "PermissionDenied" },
+	[AUTH_DENIED] = DENIED("etcdserver: permission denied"),
 	[AUTH_FAILED] = INVALID("authentication failed, invalid user ID or password"),
 	[AUTH_NOT_ENABLED] = UNMET("authentication is not enabled"),
 	[AUTH_BAD_TOKEN] = { GRPC_UNAUTHENTICATED, "etcdserver: invalid auth token",
@@ -36,4 +36,5 @@ const struct auth_refusal auth_refusals[] = {
 	[AUTH_RECONNECT] = { GRPC_UNAVAILABLE,
 			     "etcdserver: this stream's credentials are no longer valid: reconnect",
 			     "Unavailable" },
+	[AUTH_UNGUARDED] = DENIED("authentication is off, so this port serves nobody: enable it through the gateway's unix socket, or set ClientCA or AllowAnonymous in etcd.conf"),
 };

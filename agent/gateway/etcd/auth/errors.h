@@ -33,6 +33,7 @@ enum auth_error {
 	AUTH_TOO_LARGE,
 	AUTH_TOO_MANY_LEASES,
 	AUTH_RECONNECT,
+	AUTH_UNGUARDED,
 };
 
 /* @code: the name of @status in Go, which etcd puts into a watch's cancel_reason. */

@@ -110,6 +110,12 @@ static const char *cancel_reason(enum auth_error error)
 	return text;
 }
 
+/* Other hosts can reach its port, and only authentication would keep them out. */
+static bool call_unguarded(const struct call *call)
+{
+	return call_credentials(call)->audience == AUDIENCE_ANYONE;
+}
+
 static enum auth_error ticket_identify(struct ticket *ticket, struct auth_caller *caller)
 {
 	const struct credentials *credentials = call_credentials(ticket->call);
@@ -150,6 +156,8 @@ static bool ticket_decide(struct ticket *ticket, enum auth_error *error)
 		return true;
 	if (auth_enabled())
 		*error = ticket_identify(ticket, &caller);
+	else if (call_unguarded(ticket->call))
+		*error = AUTH_UNGUARDED;
 	if (!*error)
 		call_vouch(ticket->call);
 	if (!*error && auth_enabled())
@@ -299,7 +307,7 @@ static bool gate_knows(const char *token)
 static void gate_take(struct call *call, const void *request)
 {
 	const struct method *method = call_method_of(call);
-	const bool off = auth_sync_valid() && !auth_enabled() &&
+	const bool off = auth_sync_valid() && !auth_enabled() && !call_unguarded(call) &&
 			 !(rule_by_method[method - methods]->flags & AUTH_FRESH);
 	struct ticket *ticket = *call_ticket(call);
 	struct held *held;
@@ -380,6 +388,11 @@ static void ticket_review(struct ticket *ticket)
 
 	if (!ticket->granted || ticket->rule->flags & AUTH_OPEN)
 		return;
+	if (!auth_enabled()) {
+		if (call_unguarded(ticket->call))
+			ticket_refuse(ticket, AUTH_UNGUARDED);
+		return;
+	}
 	error = ticket_identify(ticket, &caller);
 	if (!ticket->method->many_requests) {
 		error = error ?: auth_rule_judge(ticket->rule, &caller, ticket->only.request);
@@ -398,7 +411,7 @@ static void gate_review(void)
 {
 	struct ticket *ticket, *old = lasting;
 
-	if (!auth_enabled() || !old)
+	if (!old)
 		return;
 	/* Ending one call may end others, so always take the first. */
 	old->link = &old;

@@ -448,7 +448,7 @@ static void begin_call(struct stream *stream)
 	if (!stream->call)
 		finish(stream, GRPC_RESOURCE_EXHAUSTED, "out of memory");
 	else
-		call_identify(stream->call, stream->token, stream->http2->connection->peer);
+		call_identify(stream->call, stream->token, stream->http2->connection);
 	/* Others wait for the store, which says so itself. */
 	stream->needs_leader = stream->has_leader && stream->call &&
 			       stream->method->many_responses;

@@ -14,6 +14,7 @@
 #include "gateway/etcd/services.h"
 #include "gateway/gateway.h"
 #include "gateway/net/carrier.h"
+#include "gateway/net/connection.h"
 #include "host.h"
 #include "model.h"
 
@@ -266,7 +267,7 @@ static void client_identify(struct client *client, struct input *in)
 
 	if (how < 4 || !run.tenures[q->caller]) {
 		sprintf(text, "%.*s", (int)name.length, name.at);
-		call_identify(client->call, NULL, text);
+		call_identify(client->call, NULL, &(struct connection){ .peer = text });
 		return;
 	}
 	sprintf(text, "%s%s", how == 4 ? "Bearer " : "", run.tokens[q->caller]);
@@ -276,7 +277,7 @@ static void client_identify(struct client *client, struct input *in)
 		*letter = *letter == 'A' ? 'B' : 'A';
 		q->token = UINT_MAX;
 	}
-	call_identify(client->call, text, "root");
+	call_identify(client->call, text, &(struct connection){ .peer = "root" });
 }
 
 static void client_start(struct question question, struct input *in)

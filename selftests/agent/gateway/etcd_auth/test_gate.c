@@ -12,6 +12,7 @@
 #include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/etcd/services.h"
 #include "gateway/net/carrier.h"
+#include "gateway/net/connection.h"
 
 static struct gateway gateway = { .settings.prefix = "p/" };
 static struct wire wire = { .gateway = &gateway };
@@ -233,7 +234,7 @@ static struct call *begin(int method)
 	static const struct carrier carrier = { .end = end, .vouch = vouch };
 	struct call *call = call_new(&wire, &methods[method], &carrier, said, 0);
 
-	call_identify(call, NULL, "ann");
+	call_identify(call, NULL, &(struct connection){ .peer = "ann" });
 	return call;
 }
 
@@ -459,7 +460,7 @@ static void test_only_credentials_vouch_for_a_client(void **state)
 	started("a");
 	vouched = 0;
 	call = begin(WATCH);
-	call_identify(call, "forged", NULL);
+	call_identify(call, "forged", &(struct connection){ 0 });
 	call_take(call, &(struct api_watch_request){ 0 });
 	for (i = 0; i < 20; i++)
 		create(call, 'a');

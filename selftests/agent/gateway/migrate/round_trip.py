@@ -68,7 +68,8 @@ def values(pairs):
 
 def etcd_moves_to_paxos_and_back():
     old = Etcd()
-    member = Member("Listen = 10.0.2.15:2379\nAllowPlaintext = yes\nPrefix = moved/\n")
+    member = Member("Listen = 10.0.2.15:2379\nAllowPlaintext = yes\nAllowAnonymous = yes\n"
+                    "Prefix = moved/\n")
     fill(old)
     before = old.pairs()
     first = import_with_a_brief_lease(old, member)

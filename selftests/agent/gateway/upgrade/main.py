@@ -84,6 +84,8 @@ def upgrade(host):
     with under_load(*hosts.others(host)):
         hosts.on(host, f"systemctl stop {UNITS} paxosd@one")
         await_progress()
+        # The changelog's step. paxos-etcd needs none, because its authentication is on.
+        hosts.on(host, "echo 'AllowAnonymous = yes' >>/etc/paxos/zookeeper.conf")
         hosts.on(host, f"systemctl enable --now paxosd@one {UNITS}")
         await_gateways(host)
     old.remove(host)

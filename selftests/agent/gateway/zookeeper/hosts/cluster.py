@@ -14,7 +14,7 @@ def three_hosts_begin_with_paxosd_init():
     hosts.begin()
     for host in hosts.ALL:
         hosts.on(host, """printf '%s\\n' 'Listen = 0.0.0.0:2181' 'AllowPlaintext = yes' \\
-                'MaxSessionTimeout = 600s' >/etc/paxos/zookeeper.conf""")
+                'AllowAnonymous = yes' 'MaxSessionTimeout = 600s' >/etc/paxos/zookeeper.conf""")
     start_gateways(*hosts.ALL)
     local.until(lambda: any("zk_synced_followers\t2\n" in raw.four_letters(port, "mntr")
                             for port in hosts.PORTS.values()))

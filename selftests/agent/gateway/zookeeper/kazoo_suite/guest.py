@@ -17,6 +17,7 @@ STOPPERS = "test_update_host_list", "test_request_queuing", "test_read_only"
 DIGEST_MD5 = f"/usr/lib/{sysconfig.get_config_var('MULTIARCH')}/sasl2/libdigestmd5.so"
 SETTINGS = f"""Listen = 0.0.0.0:2181
 AllowPlaintext = yes
+AllowAnonymous = yes
 SASLUserFile = /etc/paxos/users
 {clusters.SUPER}
 """
