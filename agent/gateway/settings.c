@@ -223,7 +223,8 @@ static int parse(struct settings *settings, struct config_lines *file)
 		foreign_explain(file);
 		return -1;
 	}
-	if (!settings->n_listen && settings_listen(settings, dialect.listen))
+	settings->default_listen = !settings->n_listen;
+	if (settings->default_listen && settings_listen(settings, dialect.listen))
 		return config_fault(file, 0, "out of memory");
 	if (check_tls(settings, file))
 		return -1;

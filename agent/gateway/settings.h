@@ -22,6 +22,7 @@ enum setting { SETTING_UNSET, SETTING_NO, SETTING_YES };
  * @user: that handles clients; "": the default
  * @listen: list of @n_listen: places, as place.h describes them
  * @metrics_listen: likewise
+ * @default_listen: the file has no Listen
  * @allow_plaintext: also beyond loopback
  * @allow_anonymous: other hosts need neither a token nor a certificate
  * @tokens: the dialect admits nobody without a token
@@ -44,6 +45,7 @@ struct settings {
 	unsigned int n_listen;
 	char *metrics_listen[SETTINGS_LIST];
 	unsigned int n_metrics_listen;
+	bool default_listen;
 	bool allow_plaintext;
 	bool allow_anonymous;
 	bool tokens;

@@ -166,6 +166,8 @@ static int watch(struct gateway *gateway, int fd, enum wire_kind kind)
 	*listener = (struct listener){
 		wire, source, kind, audience_of(&gateway->settings, fd, kind),
 	};
+	if (kind != WIRE_MONITOR)
+		wire->audience = MAX(wire->audience, listener->audience);
 	wire->n_listeners++;
 	return 0;
 }

@@ -94,6 +94,7 @@ struct wire_counters {
  * @probation: @n_probation connections, oldest first, and the @probation_clock that ends them
  * @tls_files: for new TLS connections, or NULL
  * @listeners: @n_listeners sockets; those for clients are @given by systemd or not
+ * @audience: the widest of those for clients
  * @exposed: other hosts can connect, and there was a warning of that
  * @waiting: bytes of answers that clients have not read yet
  * @calls: under way
@@ -124,6 +125,7 @@ struct wire {
 		enum wire_audience audience;
 	} listeners[2 * SETTINGS_LIST];
 	unsigned int n_listeners;
+	enum wire_audience audience;
 	bool given;
 	bool exposed;
 	size_t waiting;

@@ -5,13 +5,14 @@
 #include "inquiry.h"
 #include "newborn.h"
 #include "pace.h"
+#include "rule.h"
 #include "window.h"
 
 #define CHANGE_WORK 3000	/* instructions */
 
 static struct {
 	struct gateway *gateway;
-	bool protected;
+	bool protected, records_rules;
 	TAILQ_HEAD(waiting, client) waiting;
 	unsigned int n_waiting;
 } feed = { .waiting = TAILQ_HEAD_INITIALIZER(feed.waiting) };
@@ -107,6 +108,10 @@ static bool feed_take(const struct change *change, const struct change *first)
 		layout_set_zxid(pair->version);
 	else if (bytes_are(key, LAYOUT_IMPORTING) && pair->version)
 		clients_drop(feed.gateway, DROP_IMPORTING);
+	else if (bytes_begin(key, BYTES(LAYOUT_RULE)) && pair->version)
+		rule_added(feed.gateway, key);
+	else if (bytes_begin(key, BYTES(LAYOUT_RULE)))
+		rules_record(feed.gateway);
 	return true;
 }
 
@@ -123,6 +128,9 @@ static void feed_ended(const struct change *changes, size_t n)
 
 static void feed_moved(uint64_t revision)
 {
+	if (!feed.records_rules)
+		rules_record(feed.gateway);
+	feed.records_rules = true;
 	census_start(feed.gateway, revision);
 	window_move(revision);
 	feed_pump();
@@ -146,6 +154,7 @@ void feed_start(struct gateway *gateway)
 
 	feed.gateway = gateway;
 	feed.protected = false;
+	feed.records_rules = false;
 	layout_set_zxid(0);
 	inquiries_start(gateway);
 	feed_from_now(gateway, &reader);

@@ -26,6 +26,7 @@
  *	"zxid"			version: the last zxid of the ZooKeeper that was imported. Clients
  *				see every revision raised by that much
  *	"importing"		an import has not finished, so no session may connect
+ *	"rule/" NAME		no value; an access rule (rule.h)
  */
 
 #include "lib/paxosclient.h"
@@ -36,6 +37,7 @@
 #define LAYOUT_SESSION		"session"
 #define LAYOUT_PROTECTED	"protected"
 #define LAYOUT_IMPORTING	"importing"
+#define LAYOUT_RULE		"rule/"
 #define LAYOUT_ZXID		"zxid"
 
 #define LAYOUT_DIGITS	10	/* of a sequence number */

@@ -155,10 +155,10 @@ bool login_admits(const struct request *request)
 {
 	struct client *client = request->client;
 
-	if (!options.require_sasl || client->identity.sasl || request->verb->opcode == ZK_SASL ||
-	    request->verb->opcode == ZK_AUTH)
+	if (!client->session.needs_sasl || client->identity.sasl ||
+	    request->verb->opcode == ZK_SASL || request->verb->opcode == ZK_AUTH)
 		return true;
-	stats_drop_because(DROP_SASL, "RequireSASL is set, and it has not logged in",
+	stats_drop_because(DROP_SASL, "a gateway has RequireSASL, and it has not logged in",
 			   &client->identity.address, client_now(client));
 	jute_put_reply(client_out(client), request->xid, 0, ZK_NEEDS_SASL, 0);
 	client_close(client);

@@ -5,6 +5,7 @@
 #include "feed.h"
 #include "gateway/net/anonymous.h"
 #include "options.h"
+#include "rule.h"
 #include "txn.h"
 
 #define SLACK_MOST 2000	/* ms; ZooKeeper rounds an expiry up by as much */
@@ -86,7 +87,7 @@ static void session_renew(struct client *client)
 void session_touch(struct client *client)
 {
 	/* A login may take one time-out. */
-	if (options.require_sasl && !client->identity.sasl &&
+	if (client->session.needs_sasl && !client->identity.sasl &&
 	    client_now(client) - client->began > 1000ULL * client->session.timeout)
 		return;
 	client->session.heard = client_now(client);
@@ -174,7 +175,7 @@ static void session_accept(struct client *client)
 	client->session.kept = client->session.asked;
 	session_respond(client, &client->session);
 	client->queue.zxid = layout_revision(client->session.last_zxid);
-	if (!options.require_sasl)
+	if (!client->session.needs_sasl)
 		anonymous_end(client->connection);
 	client->state = CLIENT_OPEN;
 	client_pump(client);
@@ -217,11 +218,13 @@ static bool session_claimed(struct client *client, const struct paxos_result *an
 			feed_protect();
 		else if (bytes_are(key, LAYOUT_ZXID))
 			layout_set_zxid(pair->version);
+		else if (bytes_begin(key, BYTES(LAYOUT_RULE)))
+			rule_apply(client, key);
 		else
 			client->session.timeout = be32toh(turn_read(pair).timeout);
 	}
 	client->queue.seen = answer->revision;
-	return true;
+	return client->state == CLIENT_OPENING;
 }
 
 static bool session_ahead(const struct client *client, uint64_t revision)
@@ -299,6 +302,7 @@ static void session_claim(struct client *client, bool fresh)
 	}
 	batch_op(&txn, PAXOS_KV_OPERATION_GET, paxos_string(LAYOUT_PROTECTED), NO_BYTES, 0);
 	batch_op(&txn, PAXOS_KV_OPERATION_GET, paxos_string(LAYOUT_ZXID), NO_BYTES, 0);
+	batch_op(&txn, PAXOS_KV_OPERATION_GET_PREFIX, paxos_string(LAYOUT_RULE), NO_BYTES, 0);
 	batch_add(&txn, paxos_do(PAXOS_KV_SECTION_ELSE, PAXOS_KV_OPERATION_GET, importing));
 	if (!batch_send(&txn, client->gateway, &session->call,
 			fresh ? session_created : session_resumed))
@@ -333,6 +337,7 @@ void session_open(struct client *client, struct bytes frame)
 	id = jute_long(&in);
 	password = jute_buffer(&in);
 	session->read_only = in.rest.length;
+	session->needs_sasl = options.require_sasl;
 	session->timeout = timeout < (int32_t)options.min_timeout ? options.min_timeout :
 			   timeout > (int32_t)options.max_timeout ? options.max_timeout :
 								    (uint32_t)timeout;

@@ -35,6 +35,7 @@ struct turn {
  * @asked, @kept: when the last renewal was sent; and the last one that has succeeded
  * @last_zxid, @read_only: of the ConnectRequest; older clients do not send that flag
  * @arrived: the feed has shown the session on this connection
+ * @needs_sasl: this host or a rule in the store has RequireSASL
  * @closes: it is to end with the connection; @closing: closeSession has begun
  */
 struct session {
@@ -50,6 +51,7 @@ struct session {
 	int64_t last_zxid;
 	bool read_only;
 	bool arrived;
+	bool needs_sasl;
 	bool closes, closing;
 };
 

@@ -39,6 +39,7 @@ static const struct {
 		"the store's history was compacted while it was needed: see paxosctl kv history" },
 	[DROP_IMPORTING] = { "importing",
 		"an import is under way; if it was interrupted, run paxos-zookeeper-import again" },
+	[DROP_RULE] = { "rule", NULL },
 };
 
 void stats_answer(struct answers *answers, const struct request *request, uint64_t now)

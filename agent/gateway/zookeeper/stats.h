@@ -29,6 +29,7 @@ enum drop {
 	DROP_FULL,
 	DROP_COMPACTED,
 	DROP_IMPORTING,
+	DROP_RULE,
 	DROPS,
 };
 

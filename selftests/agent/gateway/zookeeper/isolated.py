@@ -5,9 +5,10 @@ import socket
 import subprocess
 from pathlib import Path
 
-from protocol import PATIENCE, cleanup, equal, main, start, until
+from protocol import PATIENCE, accepts, cleanup, connect, equal, has_key, main, rest, start, until
 from raw import ALL, Acl, Connection, Error, create, get_data
 from loopback import isolate
+from pki import issue
 
 OPEN = "AllowPlaintext = yes", "AllowAnonymous = yes"
 
@@ -28,6 +29,26 @@ def test_a_public_listener_needs_logins_certificates_or_an_opt_out() -> None:
     Path("users").write_text("ann:a\n")
     start(1, "Listen = 0.0.0.0:2181", OPEN[0], "RequireSASL = yes",
           f"SASLUserFile = {Path.cwd()}/users")
+
+
+def test_the_default_listener_does_not_bypass_the_certificates_of_other_hosts() -> None:
+    strict, bare, chosen = start(3)
+    issue("ca", "authority")
+    issue("server", "server", "ca")
+    tls = "".join(f"{key} = {Path.cwd()}/{name}\n" for key, name in (
+        ("Certificate", "server.pem"), ("PrivateKey", "server.key"), ("ClientCA", "ca.pem")))
+    bare.config.write_text("")
+    bare.port = 2181
+    bare.restart()
+    strict.config.write_text(f"{tls}Listen = https://0.0.0.0:2281, 127.0.0.1:2182\n")
+    strict.restart()
+    cleanup.enter_context(Connection(2182)).ok(create("/a"))
+    stranger, friend = connect(bare), connect(chosen)
+    strict.config.write_text(f"{tls}Listen = https://0.0.0.0:2281\n")
+    strict.restart()
+    until(lambda: has_key(strict, "zookeeper/rule/Listen"))
+    equal((rest(stranger), accepts(bare), accepts(chosen)), ([], False, True))
+    friend.ok(get_data("/a"))
 
 
 def test_a_public_listener_without_tls_gets_a_warning() -> None:

@@ -77,6 +77,17 @@ def gone(zk, path):
     return all_ok(zk, [sync()]) and zk.call(exists(path)).err == Error.NO_NODE
 
 
+def accepts(gateway):
+    """Does it open a session?"""
+    with contextlib.suppress(Closed, ConnectionError):
+        return bool(connect(gateway))
+    return False
+
+
+def has_key(gateway, key):
+    return key in gateway.paxosctl("kv", "get", "--prefix", key.rpartition("/")[0])
+
+
 def leases(gateway):
     return len(gateway.paxosctl("kv", "lease", "list", "--json").splitlines())
 

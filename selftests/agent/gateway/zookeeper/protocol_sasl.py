@@ -86,6 +86,49 @@ def test_a_login_can_be_required():
     assert not gone(log_in(gateway, digest_md5("ann", "a")), "/a")
 
 
+RULE = "zookeeper/rule/RequireSASL"
+
+
+def configure(gateway, *lines):
+    gateway.config.write_text("\n".join((f"Listen = {gateway.address}", *lines, "")))
+    gateway.restart()
+
+
+def test_a_login_that_one_host_requires_is_required_by_all():
+    strict, lax, bare = start(3, users("ann:a"))
+    configure(bare)
+    strangers, ann = [connect(lax), connect(bare)], log_in(lax, digest_md5("ann", "a"))
+    configure(strict, users("ann:a"), "RequireSASL = yes")
+    until(lambda: has_key(strict, RULE))
+    equal([rest(zk) for zk in strangers], [[], []])
+    ann.ok(create("/a"))
+    # The rule outlives its gateway, and does not wait for the feed.
+    strict.stop()
+    bare.restart()
+    for zk in connect(lax), resume(ann, lax):
+        zk.send(delete("/a"))
+        equal((REPLY.unpack_from(zk.read_frame())[2], rest(zk)), (-124, []))
+    assert not accepts(bare)
+    until(lambda: "set SASLUserFile or KerberosKeytab" in bare.log())
+    assert not gone(log_in(lax, digest_md5("ann", "a")), "/a")
+    bare.paxosctl("kv", "del", "--reserved", RULE)
+    for gateway in lax, bare:
+        connect(gateway).ok(get_data("/a"))
+
+
+def test_a_gateway_records_its_rule_again():
+    gateway, = start(1, users("ann:a"), "RequireSASL = yes")
+    until(lambda: has_key(gateway, RULE))
+    gateway.paxosctl("kv", "del", "--reserved", RULE)
+    until(lambda: has_key(gateway, RULE))
+    # A backup from before the rule: the key is gone, and no watch has seen that.
+    stop_feed(gateway, log_in(gateway, digest_md5("ann", "a")))
+    gateway.paxosctl("kv", "del", "--reserved", RULE)
+    gateway.begin_history()
+    fault(gateway, "none", "release")
+    until(lambda: has_key(gateway, RULE))
+
+
 def test_a_session_without_the_required_login_expires():
     def is_closed():
         try:
