@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # What every gateway links. Make reads this before the dialects' rules.
-GATEWAY_NET := $(addprefix agent/gateway/net/,anonymous call connection http1 listen origin \
-	pace place probation tls tls_files tls_peer tls_proof tls_reload) $(HTTP_SOURCE)
+GATEWAY_NET := $(addprefix agent/gateway/net/,anonymous call caller connection http1 listen \
+	origin pace place probation tls tls_files tls_peer tls_proof tls_reload) $(HTTP_SOURCE)
 # The hub finds watchers as the store does.
 GATEWAY_SPANS := kmod/kv/core/span kmod/kv/core/tree
 GATEWAY_STORE := $(basename $(wildcard agent/gateway/store/*.c)) $(GATEWAY_SPANS)

@@ -200,6 +200,7 @@ static bool keep(struct call *call, struct bytes *copy, const char *text)
 void call_identify(struct call *call, const char *token, const struct connection *connection)
 {
 	call->credentials.audience = connection->audience;
+	call->credentials.fd = connection->fd;
 	if (!keep(call, &call->credentials.token, token) ||
 	    !keep(call, &call->credentials.name, connection->peer)) {
 		refusal_note(LIMIT_REQUEST_MEMORY);

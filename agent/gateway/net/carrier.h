@@ -55,12 +55,13 @@ size_t call_memory(struct call *call);
 
 /*
  * The @token that the client sent, and the @name in its certificate; either may be empty.
- * @audience is that of its connection.
+ * @audience and @fd are those of its connection. @fd is not valid once call_abandoned().
  */
 struct credentials {
 	struct bytes token;
 	struct bytes name;
 	enum wire_audience audience;
+	int fd;
 };
 
 /**

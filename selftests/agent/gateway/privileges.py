@@ -9,6 +9,7 @@ usage: privileges.py [WORD...]     only the tests whose names contain a WORD
 """
 import contextlib
 import http.client
+import json
 import os
 import pwd
 import re
@@ -138,6 +139,34 @@ def test_clients_are_served_while_the_broker_is_stopped():
         mover.request("POST", "/v3/maintenance/transfer-leadership", '{"targetID": 2}')
         assert "header" in gateway.etcd("kv/put", key=b"a")
         assert not select.select([mover.sock], [], [], 0)[0], mover.getresponse().read()
+
+
+def test_only_root_sets_up_the_users_of_etcd_at_a_port():
+    """As after the restore of a backup that has none."""
+    def ask(method, uid=65534, **headers):
+        os.seteuid(uid)
+        try:
+            client = http.client.HTTPConnection(gateway.address, timeout=launch.PATIENCE)
+            cleanup.callback(client.close)
+            client.connect()
+        finally:
+            os.seteuid(0)
+        client.request("POST", f"/v3/{method}", bodies.get(method, "{}"), headers)
+        return client.getresponse()
+
+    if not ROOT:
+        return
+    bodies = {"kv/put": '{"key": "YQ=="}', "auth/role/add": '{"name": "app"}',
+              "auth/user/add": '{"name": "root", "password": "a"}',
+              "auth/authenticate": '{"name": "root", "password": "a"}',
+              "auth/user/grant": '{"user": "root", "role": "root"}'}
+    gateway = cluster().start("etcd")
+    equal([ask(method).status for method in ("kv/put", "auth/status")], [200, 200])
+    for method in "auth/user/add", "auth/user/grant", "auth/enable":
+        assert b"only root" in ask(method).read()
+        equal(ask(method, 0).status, 200)
+    token = json.load(ask("auth/authenticate"))["token"]
+    equal(ask("auth/role/add", Authorization=token).status, 200)
 
 
 def test_the_setting_user():

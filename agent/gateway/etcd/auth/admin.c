@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sodium.h>
 #include <stdlib.h>
+#include <unistd.h>
 #include "edit.h"
 #include "gate.h"
 #include "gateway/etcd/answer.h"
 #include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/etcd/services.h"
+#include "gateway/net/caller.h"
+#include "gateway/net/carrier.h"
 #include "password.h"
 #include "sync.h"
 
@@ -165,6 +168,20 @@ static enum auth_error admin_hash(struct admin *admin, const struct auth_request
 	return error;
 }
 
+/*
+ * A restore may have turned authentication off. No local user may then lock the others out, or
+ * add an account that stays. A gateway that root has not started runs as the user who has.
+ */
+static bool admin_trusted(const struct call *call)
+{
+	const struct credentials *credentials = call_credentials(call);
+	uid_t uid;
+
+	return auth_enabled() || credentials->audience == AUDIENCE_CHOSEN ||
+	       (!call_abandoned(call) && !caller_uid(credentials->fd, &uid) &&
+		(!uid || uid == geteuid()));
+}
+
 /* Return: an error, or AUTH_OK if the call was answered or is under way. */
 static enum auth_error admin_try(struct admin *admin, struct auth_edit *edit)
 {
@@ -177,6 +194,8 @@ static enum auth_error admin_try(struct admin *admin, struct auth_edit *edit)
 		admin_reply(admin->call, &edit->response);
 		return AUTH_OK;
 	}
+	if (!admin_trusted(admin->call))
+		return AUTH_NOT_ROOT;
 	if (editor->sets_password && !edit->value.no_password && !admin->hashed)
 		return admin_hash(admin, edit->request);
 	if (!committer.current)

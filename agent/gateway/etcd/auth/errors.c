@@ -37,4 +37,5 @@ const struct auth_refusal auth_refusals[] = {
 			     "etcdserver: this stream's credentials are no longer valid: reconnect",
 			     "Unavailable" },
 	[AUTH_UNGUARDED] = DENIED("authentication is off, so this port serves nobody: enable it through the gateway's unix socket, or set ClientCA or AllowAnonymous in etcd.conf"),
+	[AUTH_NOT_ROOT] = DENIED("while authentication is off, only root on the gateway's host may change users and roles: use sudo, or the gateway's unix socket"),
 };

@@ -34,6 +34,7 @@ enum auth_error {
 	AUTH_TOO_MANY_LEASES,
 	AUTH_RECONNECT,
 	AUTH_UNGUARDED,
+	AUTH_NOT_ROOT,
 };
 
 /* @code: the name of @status in Go, which etcd puts into a watch's cancel_reason. */
