@@ -495,7 +495,7 @@ groups:
 
       - alert: PaxosZooKeeperDisconnecting
         expr: |
-          rate(paxos_zookeeper_disconnects_total{cause=~"unavailable|unknown_outcome|full|compacted|importing|ahead|memory|surplus|watches|slow"}[5m])
+          rate(paxos_zookeeper_disconnects_total{cause=~"unavailable|unknown_outcome|full|compacted|importing|rule|ahead|memory|surplus|watches|slow"}[5m])
           > 0
         for: 10m
         labels:

@@ -502,6 +502,8 @@ tests:
         values: 0+5x40
       - series: paxos_zookeeper_disconnects_total{cause="importing"}
         values: 0x20 1+1x19
+      - series: paxos_zookeeper_disconnects_total{cause="rule"}
+        values: 0x20 1+1x19
       - series: paxos_zookeeper_writes_no_space_total
         values: 0x35 1x4
     promql_expr_test:
@@ -515,6 +517,7 @@ tests:
         eval_time: 38m
         exp_samples:
           - {labels: '{alertname="PaxosZooKeeperDisconnecting", cause="importing"}', value: 1}
+          - {labels: '{alertname="PaxosZooKeeperDisconnecting", cause="rule"}', value: 1}
           - {labels: '{alertname="PaxosZooKeeperWritesRefused"}', value: 1}
 
   - name: of ZooKeeper's gateways one is killed, one has trouble with TLS, and one is well

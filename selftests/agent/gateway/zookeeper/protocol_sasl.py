@@ -102,7 +102,7 @@ def test_a_login_that_one_host_requires_is_required_by_all():
     until(lambda: has_key(strict, RULE))
     equal([rest(zk) for zk in strangers], [[], []])
     ann.ok(create("/a"))
-    # The rule outlives its gateway, and does not wait for the feed.
+    # The rule outlives its gateway, and binds one that starts later.
     strict.stop()
     bare.restart()
     for zk in connect(lax), resume(ann, lax):
