@@ -61,7 +61,7 @@ const struct format format_zookeeper = {
 	.read = zookeeper_read,
 	.samples = {
 		{ "main.conf",
-		  GATEWAY_SAMPLE "AllowAnonymous = <yes~no>|"
+		  GATEWAY_SAMPLE "AllowAnonymous = <yes~maybe>|"
 		  "?MinSessionTimeout = <2s~61s>|?MaxSessionTimeout = 1min|"
 		  "?MaxRequestSize = <1535K~1536K~63K>|"
 		  "?ReapInterval = 500ms|?SuperDigest = super:D/InIHSb7yEEbrWz8b9l71RjZJU=|"
