@@ -47,28 +47,19 @@
 
 #ifndef NL_SET_ERR_MSG_FMT
 
-/*
- * On these kernels the message of an extack is a pointer to a string that must
- * outlive the request. So take one of a few buffers in turn. If four other
- * refusals follow before the message is copied, the user reads the message of
- * another one. That message has the same length, because each buffer is used
- * for one length only: netlink_ack() measures the message, makes room for it,
- * and then relies on that length.
- */
+/* Before Linux 6.2 an extack has no room for its message: see sentence.c. */
 #define PAXOS_SENTENCES
-__printf(1, 2) const char *paxos_sentence(const char *format, ...);
-
-#define PAXOS_REFUSE_FMT(extack, format, ...) do {			\
-	struct netlink_ext_ack *__extack = (extack);			\
-									\
-	if (__extack)							\
-		__extack->_msg = paxos_sentence(format, ##__VA_ARGS__);	\
-} while (0)
+#define PAXOS_REFUSE_FMT	paxos_sentence_set
+__printf(2, 3) void paxos_sentence_set(struct netlink_ext_ack *extack, const char *format, ...);
+void paxos_sentence_give(const struct netlink_ext_ack *extack, struct task_struct *owner);
+void paxos_sentences_exit(void);
 
 #else
 
 #define PAXOS_REFUSE_FMT(extack, format, ...)				\
 	NL_SET_ERR_MSG_FMT(extack, format, ##__VA_ARGS__)
+#define paxos_sentence_give(extack, owner)	((void)(extack), (void)(owner))
+#define paxos_sentences_exit()			((void)0)
 
 #endif
 
@@ -93,16 +84,13 @@ static inline struct nlattr **paxos_dump_attrs(struct netlink_callback *cb)
 #define kmalloc_size_roundup(size)	roundup_pow_of_two(size)
 #endif
 
-/* Can a group in a user namespace be charged to its creator's cgroup? */
+/* Here a group in a user namespace cannot be charged to its creator's cgroup. */
 #if defined(CONFIG_MEMCG) && !defined(PAXOS_HAS_ACTIVE_MEMCG)
-#define PAXOS_CAN_CHARGE	false
 #define set_active_memcg	paxos_no_active_memcg
 static inline struct mem_cgroup *paxos_no_active_memcg(struct mem_cgroup *memcg)
 {
 	return NULL;
 }
-#else
-#define PAXOS_CAN_CHARGE	true
 #endif
 
 #ifndef lockdep_assert_not_held

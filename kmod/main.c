@@ -19,29 +19,6 @@ bool paxos_leaving(void)
 	return READ_ONCE(leaving);
 }
 
-#ifdef PAXOS_SENTENCES
-#define SENTENCE_MAX	80
-
-const char *paxos_sentence(const char *format, ...)
-{
-	static char sentences[SENTENCE_MAX][4][SENTENCE_MAX];
-	static atomic_t next;
-	char text[SENTENCE_MAX];
-	va_list args;
-	char *mine;
-	int length;
-
-	va_start(args, format);
-	length = vscnprintf(text, sizeof(text), format, args);
-	va_end(args);
-	mine = sentences[length][(unsigned int)atomic_inc_return(&next) %
-				 ARRAY_SIZE(sentences[0])];
-	memcpy(mine, text, length);
-	return mine;
-}
-EXPORT_SYMBOL_GPL(paxos_sentence);
-#endif
-
 static int __net_init net_init(struct net *net)
 {
 	struct paxos_net *groups = paxos_net(net);
@@ -156,6 +133,7 @@ static void __exit paxos_exit(void)
 	paxos_snapshot_exit();
 	paxos_membership_exit();
 	paxos_blocks_exit();
+	paxos_sentences_exit();
 	/* Keys and endpoints are freed by callbacks of this module. */
 	rcu_barrier();
 }

@@ -103,7 +103,7 @@ int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
 	page.replica = kv_dump_replica(cb);
 	if (IS_ERR(page.replica))
 		return PTR_ERR(page.replica);
-	result = kv_pass_run(dump->pass, page.replica, lease_page_fill, &page);
+	result = kv_pass_run(dump->pass, page.replica, lease_page_fill, &page, cb->extack);
 	kv_replica_put(page.replica);
 	return result;
 }

@@ -297,7 +297,7 @@ static int scoped_doit(struct sk_buff *skb, struct genl_info *info)
 
 	if (likely(!pass->account))
 		return kv_nl_run(skb, info);
-	return kv_pass_run(pass, info->user_ptr[0], command_run, &command);
+	return kv_pass_run(pass, info->user_ptr[0], command_run, &command, info->extack);
 }
 
 static const struct genl_ops family_ops[] = {

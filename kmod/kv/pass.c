@@ -111,6 +111,8 @@ struct errand {
 	struct work_struct work;
 	int (*run)(void *context);
 	void *context;
+	struct netlink_ext_ack *extack;
+	struct task_struct *sender;
 	int result;
 };
 
@@ -119,6 +121,7 @@ static void errand_work(struct work_struct *work)
 	struct errand *errand = container_of(work, struct errand, work);
 
 	errand->result = errand->run(errand->context);
+	paxos_sentence_give(errand->extack, errand->sender);
 }
 
 /**
@@ -127,6 +130,7 @@ static void errand_work(struct work_struct *work)
  * @replica: not locked
  * @run: that part
  * @context: for @run
+ * @extack: in which @run may leave a message
  *
  * An ordinary user can have its own task throttled for seconds, by the limits of a cgroup.
  * With the store locked, that would keep the host from renewing its lease. So a worker does
@@ -135,9 +139,11 @@ static void errand_work(struct work_struct *work)
  * Return: what @run returns.
  */
 int kv_pass_run(const struct kv_pass *pass, struct kv_replica *replica,
-		int (*run)(void *context), void *context)
+		int (*run)(void *context), void *context, struct netlink_ext_ack *extack)
 {
-	struct errand errand = { .run = run, .context = context };
+	struct errand errand = {
+		.run = run, .context = context, .extack = extack, .sender = current,
+	};
 
 	/* a store that has stopped renews nothing */
 	if (!pass->account || kv_replica_enter(replica))

@@ -265,7 +265,7 @@ void kv_turns_kick(struct kv_replica *replica);
 struct kv_pass *kv_pass_new(const struct sk_buff *request, const struct nlattr *group,
 			    enum kv_use use, struct netlink_ext_ack *extack);
 int kv_pass_run(const struct kv_pass *pass, struct kv_replica *replica,
-		int (*run)(void *context), void *context);
+		int (*run)(void *context), void *context, struct netlink_ext_ack *extack);
 int kv_pass_reserve(const struct kv_pass *pass, struct genl_info *info);
 int kv_pass_read(struct kv_pass *pass, struct kv_get *get, struct netlink_ext_ack *extack);
 int kv_pass_entry(struct kv_pass *pass, struct kv_replica *replica, struct kv_writer *writer,

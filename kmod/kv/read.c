@@ -168,7 +168,7 @@ static int dump_begin(struct get_dump *dump, struct netlink_callback *cb)
 		return PTR_ERR(replica);
 	dump->replica = replica;
 	dump->latest = !dump->get.range.revision;
-	kv_pass_run(dump->pass, replica, dump_measure, dump);
+	kv_pass_run(dump->pass, replica, dump_measure, dump, cb->extack);
 	dump_room(cb, dump);
 	return 0;
 }
@@ -292,7 +292,7 @@ static int dump_next_page(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	struct get_dump *dump = (struct get_dump *)cb->args[0];
 	struct get_message message = { skb, cb, dump };
-	int err = kv_pass_run(dump->pass, dump->replica, dump_fill, &message);
+	int err = kv_pass_run(dump->pass, dump->replica, dump_fill, &message, cb->extack);
 
 	/* 0 ends the dump */
 	return err ?: dump->over ? 0 : skb->len;

@@ -83,6 +83,8 @@ but_only_so_far() {
 	on 1 scoped callers
 }
 
+concurrent_refusals_name_only_their_own_user_and_key() { on 1 scoped refusals; }
+
 a_user_namespace_changes_nobody() {
 	"${alice[@]}" unshare --user true || skip "no user namespaces"
 	on 1 "${alice[@]}" unshare --user --map-root-user paxosctl kv put "${wait[@]}" app/a b
@@ -226,6 +228,7 @@ run_tests \
 	a_grant_deletes_no_prefix_of_a_gateway \
 	a_transaction_that_reads_needs_no_more \
 	but_only_so_far \
+	concurrent_refusals_name_only_their_own_user_and_key \
 	a_user_namespace_changes_nobody \
 	a_lease_moves_to_another_host_with_its_key \
 	a_quota_refuses_puts_and_no_deletes \

@@ -4,6 +4,7 @@
  * and its line if the kernel answers otherwise.
  *
  * usage: scoped commands|keys|leases|again|notices|port	as root
+ *        scoped refusals	as root; uids 1001 and 1003 have grants, but not for secret*
  *        scoped reload COMMAND	as root; COMMAND loads paxos_kv anew
  *        scoped callers	as root; uid 1001 is granted app/, and 1002 is not
  *        scoped greedy		as a user who is granted app/; then it waits for a signal
@@ -16,11 +17,13 @@
 
 #include <errno.h>
 #include <grp.h>
+#include <sched.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include <sys/wait.h>
 #include <linux/paxos_kv.h>
 #include "genl.h"
 
@@ -685,6 +688,45 @@ static void callers(void)
 	CHECK(!read_as(0, opened_by(1001), "app/") && read_as(0, opened_by(1001), "secret") == -EPERM);
 }
 
+static void refused_alone(unsigned int n)
+{
+	const uid_t uid = n % 2 ? 1001 : 1003;
+	struct mnl_socket *socket = plain();
+	char key[16], text[80];
+
+	snprintf(key, sizeof(key), "secret%02u", n);
+	snprintf(text, sizeof(text), "needs \"Grant = %u read %s\" in paxosd.conf", uid, key);
+	CHECK(read_as(uid, socket, key) == -EPERM && !strcmp(got.text, text));
+	_exit(0);
+}
+
+/*
+ * A worker writes a user's refusal, and the user's task sends it. On one processor, these
+ * priorities make all tasks ask before the worker runs, and all wait until it has finished.
+ */
+static void refusals(void)
+{
+	const struct sched_param first = { 1 }, last = { 0 };
+	unsigned int round, n;
+	pid_t users[16];
+	int status;
+
+	CHECK(!sched_setscheduler(0, SCHED_FIFO, &first));
+	for (round = 0; round < 4; round++) {
+		for (n = 0; n < MNL_ARRAY_SIZE(users); n++) {
+			users[n] = fork();
+			CHECK(users[n] >= 0);
+			if (!users[n])
+				refused_alone(n);
+		}
+		sched_yield();
+		for (n = 0; n < MNL_ARRAY_SIZE(users); n++)
+			CHECK(!sched_setscheduler(users[n], SCHED_IDLE, &last));
+		for (n = 0; n < MNL_ARRAY_SIZE(users); n++)
+			CHECK(wait(&status) > 0 && !status);
+	}
+}
+
 /* A dump of a lease is under way until it is read. The grant may still count at first. */
 static void greedy_requests(void)
 {
@@ -979,7 +1021,7 @@ int main(int argc, char **argv)
 		{ "callers", callers }, { "greedy", greedy }, { "quotas", quotas },
 		{ "hoard", hoard }, { "ephemerals", ephemerals }, { "reader", reader },
 		{ "ahead", ahead }, { "line", line }, { "crowd", crowd }, { "share", share },
-		{ "revoked", revoked }, { "deleted", deleted },
+		{ "revoked", revoked }, { "deleted", deleted }, { "refusals", refusals },
 	};
 	unsigned int i;
 
