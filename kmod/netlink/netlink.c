@@ -58,10 +58,10 @@ static void release_group(paxos_genl_ops *ops, struct sk_buff *skb,
 		paxos_group_put(info->user_ptr[0]);
 }
 
-static bool userns_groups = PAXOS_CAN_CHARGE;
+static bool userns_groups;
 module_param(userns_groups, bool, 0644);
 MODULE_PARM_DESC(userns_groups,
-		 "allow root of a user namespace to have groups in its own network namespaces (default: Y, if their memory can be charged)");
+		 "allow root of a user namespace to have groups in its own network namespaces (default: N)");
 
 static int group_add(struct sk_buff *skb, struct genl_info *info)
 {
@@ -71,7 +71,7 @@ static int group_add(struct sk_buff *skb, struct genl_info *info)
 
 	if (!READ_ONCE(userns_groups) && net->user_ns != &init_user_ns) {
 		GENL_SET_ERR_MSG(info,
-				 "groups in user namespaces are disabled: the host's root can set paxos.userns_groups");
+				 "groups in user namespaces are disabled. To allow them, the host's root runs: echo Y >/sys/module/paxos/parameters/userns_groups");
 		return -EPERM;
 	}
 	config = kzalloc(sizeof(*config), GFP_KERNEL);

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Any user is root in a user namespace of their own, and may make groups there.
+# Any user is root in a user namespace of their own, and may be allowed groups there.
 # Who makes one pays for the memory that it takes, also where that is taken in
 # interrupts, for values that others send:
 #
@@ -88,7 +88,7 @@ who_makes_a_group_pays_for_what_others_send_it() {
 	need setpriv unshare
 	unshare --user true || skip "no user namespaces"
 	need_module veth
-	modprobe paxos
+	allow_userns_groups
 	mkdir "$cgroups"
 	mount -t cgroup2 cgroup2 "$cgroups" || skip "no cgroup2"
 	undo "umount '$cgroups'"

@@ -6,7 +6,7 @@
 #
 # PAXOS_FUZZ_SECONDS: how long (10); PAXOS_FUZZ_SEED: to say the same once more.
 # A round whose number the kernel's log has last is run alone by
-# "unshare --user --map-root-user --net nlfuzz -s SEED -r ROUND -v".
+# "unshare --user --map-root-user --net nlfuzz -s SEED -r ROUND -v", with userns_groups=Y.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 

@@ -394,16 +394,15 @@ rolling_reboot() {
 	done
 }
 
-# --- Old kernels ------------------------------------------------------------
-
-# Linux 5.10 cannot charge their memory, so there they must be off by default.
+# Until the end of the file, or until the module is unloaded.
 allow_userns_groups() {
 	local parameter=/sys/module/paxos/parameters/userns_groups
-	[[ $(uname -r) == 5.10.* ]] || return 0
-	grep -x N $parameter
-	undo "echo N >$parameter"
+	modprobe paxos
+	undo "[ ! -e $parameter ] || echo N >$parameter"
 	echo Y >$parameter
 }
+
+# --- Old kernels ------------------------------------------------------------
 
 # adapt_pattern: before Linux 6.1, an answer cannot name a missing attribute (nlsend's
 # "-NAME"). There, take that out of $pattern.

@@ -27,6 +27,7 @@ three_hosts_have_a_store() {
 	cluster up 3 --interval 500ms --set Memory=1M
 	lead 1
 	config_of 1 Key >"$work/key"
+	allow_userns_groups
 	# The default of 6.1; later kernels allow more.
 	undo "echo $(<"$limit") >$limit"
 	echo 212992 >"$limit"

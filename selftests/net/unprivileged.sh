@@ -107,9 +107,8 @@ root_of_another_user_namespace_is_nobody_here() {
 	on 1 unshare --user --map-root-user paxosctl status >&2
 }
 
-but_it_is_root_in_a_network_namespace_of_its_own() {
+nor_can_it_have_groups_of_its_own() {
 	on 1 unshare --user true || skip "no user namespaces"
-	allow_userns_groups
 	cat >"$work/script" <<-END
 		set -e
 		ip link set lo up
@@ -121,6 +120,15 @@ but_it_is_root_in_a_network_namespace_of_its_own() {
 		paxosctl group list
 	END
 	chmod 644 "$work/script"
+	refused 1 'user namespaces are disabled.* echo Y >/sys/module/paxos/parameters/userns_groups' \
+		nobody unshare --user --map-root-user --net bash "$work/script"
+	# The host's own root may all the same.
+	on 1 unshare --net bash "$work/script" | grep '^7 ' >&2
+}
+
+unless_the_administrator_allows_it() {
+	[ -e "$work/script" ] || skip "no user namespaces"
+	allow_userns_groups
 	nobody unshare --user --map-root-user --net bash "$work/script" \
 		>"$work/own"
 	cat "$work/own" >&2
@@ -128,20 +136,6 @@ but_it_is_root_in_a_network_namespace_of_its_own() {
 	# Its groups are its own, and ours are ours.
 	not grep '^1 ' "$work/own"
 	on 1 paxosctl group list | not grep '^7 '
-}
-
-unless_the_administrator_refuses_it() {
-	local parameter=/sys/module/paxos/parameters/userns_groups
-	[ -e "$work/script" ] || skip "no user namespaces"
-	echo N >"$parameter"
-	undo "echo Y >$parameter"
-	refused 1 'user namespaces are disabled: .*paxos.userns_groups' \
-		nobody unshare --user --map-root-user --net bash "$work/script"
-	# The host's own root may all the same.
-	on 1 unshare --net bash "$work/script" | grep '^7 ' >&2
-	echo Y >"$parameter"
-	nobody unshare --user --map-root-user --net bash "$work/script" |
-		grep '^7 ' >&2
 }
 
 run_tests \
@@ -152,5 +146,5 @@ run_tests \
 	nobody_else_may_read_what_was_agreed \
 	anybody_may_watch_events \
 	root_of_another_user_namespace_is_nobody_here \
-	but_it_is_root_in_a_network_namespace_of_its_own \
-	unless_the_administrator_refuses_it
+	nor_can_it_have_groups_of_its_own \
+	unless_the_administrator_allows_it
