@@ -17,6 +17,17 @@ static inline bool paxos_narrowed(const struct sk_buff *request)
 	return (unsigned long)READ_ONCE(NETLINK_CB(request).sk->sk_user_data) & PAXOS_NARROWED;
 }
 
+/*
+ * Is @sk, which is narrowed, lent? It then has its opener's grants instead of rules. Netlink
+ * does not use this flag, no user can set it, and it, too, stays when the modules are unloaded.
+ */
+#define PAXOS_SOCK_LENT	SOCK_DONE
+
+static inline bool paxos_lent(const struct sock *sk)
+{
+	return sock_flag(sk, PAXOS_SOCK_LENT);
+}
+
 /* For a command that needs CAP_NET_ADMIN. 0 or -EPERM. */
 static inline int paxos_refuse_narrowed(const struct sk_buff *request,
 					struct netlink_ext_ack *extack)

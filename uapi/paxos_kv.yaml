@@ -1004,3 +1004,11 @@ operations:
             - key
             - limit
             - used
+    -
+      name: lend
+      doc: Bind this socket to the grants of its opener, whoever holds it.
+      attribute-set: paxos-kv
+      do:
+        request:
+          attributes:
+            - group

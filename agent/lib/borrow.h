@@ -7,12 +7,12 @@
 #include <stdint.h>
 
 #define BORROW_DIRECTORY	"/run/paxos-access"
-#define BORROW_HINT		"To use the store in a container, mount the host's " \
+#define BORROW_HINT		"To use the store in a container, mount a user's socket at " \
 				BORROW_DIRECTORY ": see paxos-access(8)"
 
 /*
  * The one packet of a connection, which carries a socket unless @error is negative.
- * @uid: the peer's, on the host. Containers bring their own library, so this only grows.
+ * @uid: whose grants it carries. Containers bring their own library, so this only grows.
  */
 struct borrow_answer {
 	int32_t error;

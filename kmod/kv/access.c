@@ -29,7 +29,7 @@ void kv_access_free(struct kv_access *access)
 /*
  * Both who opened a socket and who sends on it must be allowed, as for a capability.
  * Otherwise a setuid program could be made to write a command to somebody's socket.
- * One of them is NULL if it has CAP_NET_ADMIN.
+ * One of them is NULL if it has CAP_NET_ADMIN, and so is the sender if the socket is lent.
  */
 struct callers {
 	const struct cred *opener;
@@ -42,6 +42,8 @@ static struct callers callers_of(const struct sk_buff *request)
 	struct user_namespace *owner = sock_net(sk)->user_ns;
 	const struct file *file = sk->sk_socket->file;
 
+	if (paxos_lent(sk))
+		return (struct callers){ file->f_cred, NULL };
 	if (file_ns_capable(file, owner, CAP_NET_ADMIN))
 		return (struct callers){ NULL, current_cred() };
 	return (struct callers){
@@ -148,7 +150,7 @@ static int pass_charge(struct kv_pass *pass, const struct sk_buff *request, enum
 }
 
 /**
- * kv_access_pass() - the pass for a command that is neither privileged nor narrowed
+ * kv_access_pass() - the pass for a command that relies on grants
  * @request: the command
  * @group: that it names, or 0
  * @use: what it counts as

@@ -441,6 +441,12 @@ static const struct genl_ops family_ops[] = {
 		.policy = quota_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_quota,
+	}, {
+		.cmd = PAXOS_KV_CMD_LEND,
+		.internal_flags = SCOPED | NO_STORE,
+		.policy = group_policy,
+		.maxattr = PAXOS_KV_A_MAX,
+		.doit = kv_nl_lend,
 	},
 };
 

@@ -44,7 +44,10 @@ struct kv_pass *kv_pass_new(const struct sk_buff *request, const struct nlattr *
 	socket = kv_socket_of(request);
 	if (IS_ERR(socket))
 		return ERR_PTR(kv_refuse(extack, PTR_ERR(socket)));
-	return narrowed ? pass_narrowed(socket, id, extack) : kv_pass_hold(&socket->own);
+	if (!narrowed)
+		return kv_pass_hold(&socket->own);
+	return paxos_lent(NETLINK_CB(request).sk) ? kv_access_pass(request, id, use, extack) :
+						    pass_narrowed(socket, id, extack);
 }
 
 /* Count the entry of @pass as under way, with this @cost; 0: no longer. */

@@ -8,6 +8,7 @@
  *
  *	CAP_NET_ADMIN	the socket's own pass, without a scope
  *	narrowed	a pass with the socket's rules			socket.c
+ *	lent		a pass with its opener's grants, and as below
  *	anybody else	a pass with the grants that apply		access.c
  *			and a charge to the user's account		account.c
  *
@@ -221,6 +222,7 @@ void kv_sockets_exit(void);
 struct kv_socket *kv_socket_of(const struct sk_buff *request);
 struct kv_rules *kv_socket_rules(struct kv_socket *socket);
 int kv_nl_narrow(struct sk_buff *skb, struct genl_info *info);
+int kv_nl_lend(struct sk_buff *skb, struct genl_info *info);
 /* socket.c: any context */
 bool kv_socket_closed(const struct kv_socket *socket);
 

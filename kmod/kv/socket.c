@@ -44,7 +44,7 @@ static void socket_add(struct kv_socket *socket, struct sock *sk, u32 portid)
 	get_task_comm(socket->name.text, current->group_leader);
 	spin_lock_init(&socket->lock);
 	hash_add(sockets, &socket->node, socket_hash(socket->net, portid));
-	socket_publish(sk, socket, false);
+	socket_publish(sk, socket, paxos_lent(sk));
 }
 
 /*
@@ -63,7 +63,7 @@ struct kv_socket *kv_socket_of(const struct sk_buff *request)
 	if (!new)
 		return ERR_PTR(-ENOMEM);
 	mutex_lock(&sockets_mutex);
-	if (!sk->sk_user_data)
+	if (!sk->sk_user_data || (paxos_lent(sk) && !socket_peek(sk)))
 		socket_add(new, sk, NETLINK_CB(request).portid);
 	socket = socket_peek(sk);
 	mutex_unlock(&sockets_mutex);
@@ -90,7 +90,7 @@ static void socket_drop(struct kv_socket *socket)
 {
 	struct sock *sk = rcu_replace_pointer(socket->sk, NULL, lockdep_is_held(&sockets_mutex));
 
-	socket_publish(sk, NULL, socket->rules);
+	socket_publish(sk, NULL, socket->rules || paxos_lent(sk));
 	hash_del(&socket->node);
 	if (socket->account) {
 		kv_account_credit(socket->account, KV_USE_SOCKETS, 1);
@@ -153,13 +153,13 @@ struct kv_rules *kv_socket_rules(struct kv_socket *socket)
 /*
  * Keep the log's multicast group from @sk. A family is not told which socket joins, and
  * cannot choose among listeners. So @sk gets a locked filter that drops whatever is not
- * addressed to a port. sk_attach_filter() would do this, but reads user memory.
+ * addressed to its port. sk_attach_filter() would do this, but reads user memory.
  */
-static int socket_deafen(struct sock *sk)
+static int socket_deafen(struct sock *sk, u32 portid, struct netlink_ext_ack *extack)
 {
-	static struct sock_filter code[] = {
+	struct sock_filter code[] = {
 		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_pid)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0, 0, 1),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ntohl((__force __be32)portid), 1, 0),
 		BPF_STMT(BPF_RET | BPF_K, 0),
 		BPF_STMT(BPF_RET | BPF_K, U32_MAX),
 	};
@@ -168,7 +168,7 @@ static int socket_deafen(struct sock *sk)
 	int err = -EBUSY;
 
 	if (!filter)
-		return -ENOMEM;
+		return kv_refuse(extack, -ENOMEM);
 	refcount_set(&filter->refcnt, 1);
 	lock_sock(sk);
 	if (!rcu_access_pointer(sk->sk_filter))
@@ -179,8 +179,12 @@ static int socket_deafen(struct sock *sk)
 		sock_set_flag(sk, SOCK_FILTER_LOCKED);
 	}
 	release_sock(sk);
-	if (err)
-		kfree(filter);
+	if (!err)
+		return 0;
+	kfree(filter);
+	if (err != -EBUSY)
+		return kv_refuse(extack, err);
+	NL_SET_ERR_MSG(extack, "a socket with a filter cannot be narrowed");
 	return err;
 }
 
@@ -197,13 +201,9 @@ static int socket_narrow(struct kv_socket *socket, struct sock *sk, struct kv_ru
 		NL_SET_ERR_MSG(extack, "this socket is narrowed, and cannot be widened");
 		return -EPERM;
 	}
-	err = old ? 0 : socket_deafen(sk);
-	if (err == -EBUSY) {
-		NL_SET_ERR_MSG(extack, "a socket with a filter cannot be narrowed");
-		return err;
-	}
+	err = old ? 0 : socket_deafen(sk, socket->portid, extack);
 	if (err)
-		return kv_refuse(extack, err);
+		return err;
 	spin_lock(&socket->lock);
 	WRITE_ONCE(socket->rules, *rules);
 	spin_unlock(&socket->lock);
@@ -239,5 +239,29 @@ int kv_nl_narrow(struct sk_buff *skb, struct genl_info *info)
 	err = socket_narrow(pass->socket, NETLINK_CB(skb).sk, &rules, info->extack);
 	mutex_unlock(&sockets_mutex);
 	kv_rules_put(rules);
+	return err;
+}
+
+int kv_nl_lend(struct sk_buff *skb, struct genl_info *info)
+{
+	const struct kv_pass *pass = info->user_ptr[1];
+	struct sock *sk = NETLINK_CB(skb).sk;
+	int err;
+
+	/* any other sender could gain grants that only the opener has */
+	if (!pass->scope.granted || sk->sk_socket->file->f_cred != current_cred()) {
+		GENL_SET_ERR_MSG(info,
+				 "a socket can be lent only by its opener, without CAP_NET_ADMIN, and unless it is narrowed");
+		return -EPERM;
+	}
+	mutex_lock(&sockets_mutex);
+	err = socket_deafen(sk, pass->socket->portid, info->extack);
+	if (!err) {
+		lock_sock(sk);
+		sock_set_flag(sk, PAXOS_SOCK_LENT);
+		release_sock(sk);
+		socket_publish(sk, pass->socket, true);
+	}
+	mutex_unlock(&sockets_mutex);
 	return err;
 }

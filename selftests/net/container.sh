@@ -1,25 +1,36 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Programs in other network namespaces use their grants through paxos-access.
+# Programs in other network namespaces use one user's grants through paxos-access.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/reload.bash"
 
-export PAXOS_ACCESS=$work/access/socket
+export PAXOS_ACCESS=$work/access/alice
 plain=(--inh-caps=-all --bounding-set=-all)
-alice=(unshare --net setpriv --reuid 1001 --regid 1001 --clear-groups "${plain[@]}")
-bob=(unshare --net setpriv --reuid 1002 --regid 1002 --groups '7,2000' "${plain[@]}")
+as_alice=(setpriv --reuid 1001 --regid 1001 --clear-groups "${plain[@]}")
+as_bob=(setpriv --reuid 1002 --regid 1002 --groups '7,2000' "${plain[@]}")
+# Two containers, each with the socket of that user. Nobody in them has that uid.
+alice=(unshare --net setpriv --reuid 5001 --regid 5001 --clear-groups "${plain[@]}")
+bob=("$(type -P env)" "PAXOS_ACCESS=$work/access/bob" "${alice[@]}")
 alice() { logged "${alice[@]}" "$@"; }
 bob() { logged "${bob[@]}" "$@"; }
 wait=(-t "${PATIENCE}s")
 
-# start_access [COMMAND...]: through COMMAND. It is no job, which would end with the test.
-start_access() {
-	(spawn 1 lending listen "$@" paxos-access && echo $! >"$work/access.pid")
-	until_true alice paxosctl kv put app/ready yes
+# serve NAME COMMAND...: through COMMAND. It is no job, which would end with the test.
+serve() {
+	local -x PAXOS_ACCESS=$work/access/$1
+	rm -f "$PAXOS_ACCESS"
+	(spawn 1 lending listen "${@:2}" paxos-access && echo $! >>"$work/access.pids")
 }
-stop_access() { kill -9 "$(<"$work/access.pid")"; }
+start_access() {
+	serve alice "${as_alice[@]}"
+	serve bob "${as_bob[@]}"
+	until_true alice paxosctl kv put app/ready yes
+	until_true test -S "$work/access/bob"
+}
+signal_access() { xargs -r kill "$1" <"$work/access.pids"; }
+stop_access() { signal_access -KILL && : >"$work/access.pids"; }
 
 without_the_socket_a_program_is_told_what_to_mount() {
 	need setpriv unshare
@@ -46,18 +57,19 @@ a_grant_has_the_same_scope_as_on_the_host() {
 	alice lending plain
 }
 
-root_needs_a_grant_too() {
-	refused 1 'uid 0 of the host needs a Grant' unshare --net paxosctl kv get app/ready
-	refused 1 'uid 0 of the host needs a Grant' unshare --net elect jobs me
-	grants 1 '1001 write app/' '@2000 lock jobs' '0 read app/'
-	reload 1
-	unshare --net paxosctl kv get "${wait[@]}" app/ready >&2
-	refused 1 '"Grant = 0 write app/"' unshare --net paxosctl kv put app/a b
+ids_and_capabilities_change_nothing() {
+	unshare --net paxosctl kv put "${wait[@]}" app/a root
+	unshare --net "${as_bob[@]}" paxosctl kv put "${wait[@]}" app/a bob
+	refused 1 '"Grant = 1001 lock jobs"' unshare --net "${as_bob[@]}" paxosctl lock jobs -- true
+	refused 1 '"Grant = 1001 read secret"' unshare --net paxosctl kv get secret
+	refused 1 'EPERM' unshare --net application 0 log 0
+	refused 1 'EPERM' unshare --net application 0 propose mine
+	on 1 scoped lent
 }
 
 a_socket_hears_no_multicast() { on 1 lending hear "paxosctl propose ${wait[*]} news"; }
 
-root_of_a_user_namespace_is_the_user_who_made_it() {
+nor_does_a_user_namespace() {
 	local inside=(unshare --user --map-root-user --net)
 	alice "${inside[@]}" true || skip "no user namespaces"
 	alice "${inside[@]}" paxosctl kv put "${wait[@]}" app/a b
@@ -67,25 +79,23 @@ root_of_a_user_namespace_is_the_user_who_made_it() {
 }
 
 unused_sockets_count_against_their_user_alone() {
-	logged lending hoard "$(type -P env) ${alice[*]} paxosctl kv put ${wait[*]} app/a b" \
+	logged lending hoard "${bob[*]} paxosctl lock --ttl 600s jobs -- true" \
 		>"$work/hoard"
 	grep -x '512: a user may have at most 512 sockets' "$work/hoard" >&2
 	until_true unshare --net paxosctl kv get app/a
 }
 
 a_client_does_not_wait_for_ever() {
-	kill -STOP "$(<"$work/access.pid")"
+	signal_access -STOP
 	refused 1 'paxos-access at .*timed out' alice paxosctl kv get -t 200ms app/a
 	on 1 paxosctl kv get "${wait[@]}" app/a >&2
 	stop_access
 	until_true refused 1 'paxos-access at .*refused' alice paxosctl kv get app/a
 }
 
-two_capabilities_are_enough() {
-	start_access setpriv --reuid 999 --regid 999 --clear-groups \
-		--{inh,ambient}-caps=+setuid,+setgid
-	unshare --net paxosctl kv get "${wait[@]}" app/a >&2
-	alice paxosctl kv get "${wait[@]}" app/a >&2
+it_does_not_start_with_capabilities() {
+	refused 3 'paxos-access@USER.socket' on 1 timeout "$PATIENCE" lending listen paxos-access
+	start_access
 }
 
 a_worker_outlasts_restarts_and_ends_with_its_grant() {
@@ -122,10 +132,10 @@ a_worker_outlasts_restarts_and_ends_with_its_grant() {
 run_tests \
 	without_the_socket_a_program_is_told_what_to_mount \
 	a_grant_has_the_same_scope_as_on_the_host \
-	root_needs_a_grant_too \
+	ids_and_capabilities_change_nothing \
 	a_socket_hears_no_multicast \
-	root_of_a_user_namespace_is_the_user_who_made_it \
+	nor_does_a_user_namespace \
 	unused_sockets_count_against_their_user_alone \
 	a_client_does_not_wait_for_ever \
-	two_capabilities_are_enough \
+	it_does_not_start_with_capabilities \
 	a_worker_outlasts_restarts_and_ends_with_its_grant

@@ -606,13 +606,16 @@ static const struct command paxos_kv_commands[] = {
 		PAXOS_KV_A_LIMIT,
 		PAXOS_KV_A_USED,
 	} },
+	{ "lend", PAXOS_KV_CMD_LEND, DO, {
+		PAXOS_KV_A_GROUP,
+	} },
 };
 
 static const struct family families[] = {
 	{ 0, "paxos", &paxos_set, paxos_commands, 28, 0 },
-	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 22, 28 },
+	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 23, 28 },
 };
 
 #define FAMILIES 2
-#define COMMANDS 50
+#define COMMANDS 51
 #define ATTRIBUTE_SETS 10

@@ -5,8 +5,8 @@
  *
  * usage: scoped commands|keys|leases|again|notices|port	as root
  *        scoped refusals	as root; uids 1001 and 1003 have grants, but not for secret*
- *        scoped reload COMMAND	as root; COMMAND loads paxos_kv anew
- *        scoped callers	as root; uid 1001 is granted app/, and 1002 is not
+ *        scoped reload COMMAND	as root; COMMAND loads paxos_kv anew; uid 1001 is granted app/
+ *        scoped callers|lent	as root; uid 1001 is granted app/, and 1002 is not
  *        scoped greedy		as a user who is granted app/; then it waits for a signal
  *        scoped reader		as a user who may only read app/
  *        scoped ahead|line|share|crowd COMMAND
@@ -327,6 +327,7 @@ static const struct rule {
 	{ &kv, PAXOS_KV_CMD_ACCESS_GET, false, NULL },
 	{ &kv, PAXOS_KV_CMD_USAGE, false, NULL },
 	{ &kv, PAXOS_KV_CMD_QUOTA, false, NULL },
+	{ &kv, PAXOS_KV_CMD_LEND, false, NULL },
 };
 
 /* Of a family: its nests in CTRL_ATTR_OPS or CTRL_ATTR_MCAST_GROUPS. */
@@ -355,8 +356,13 @@ static const struct nlattr *part(const struct nlattr *nest, uint16_t type)
 	genl_fail("a nest has no attribute %u", type);
 }
 
+/* The socket is a user's. What it may do is not tried, and its refusals have other words. */
+static bool is_lent;
+
 static void try_rule(struct mnl_socket *socket, const struct rule *rule, uint16_t flags)
 {
+	if (is_lent && rule->allowed)
+		return;
 	if (rule->fill == a_lease || rule->fill == a_look)
 		own_lease = grant(socket, 0);
 	begin(*rule->family, rule->cmd, flags);
@@ -366,7 +372,7 @@ static void try_rule(struct mnl_socket *socket, const struct rule *rule, uint16_
 	if (rule->fill)
 		rule->fill();
 	if (ask(socket) != (rule->allowed ? 0 : -EPERM) ||
-	    (!rule->allowed && (got.count || (!getuid() && flags == NLM_F_ACK &&
+	    (!rule->allowed && (got.count || (!getuid() && !is_lent && flags == NLM_F_ACK &&
 					      !strstr(got.text, "narrowed")))))
 		genl_fail("command %u of %s, flags %#x, as uid %u: error %d, '%s'", rule->cmd,
 			  rule->family == &kv ? "paxos_kv" : "paxos", flags, getuid(), got.error,
@@ -645,15 +651,30 @@ static void port(void)
 	CHECK(GET(socket, STR(KEY, "app/")) == -EPERM);
 }
 
+static struct mnl_socket *lent_by(uid_t uid)
+{
+	struct mnl_socket *socket;
+
+	CHECK(!seteuid(uid));
+	socket = plain();
+	CHECK(!(BEGIN(LEND), ask(socket)) && !seteuid(0));
+	return socket;
+}
+
 static void reload(const char *command)
 {
-	struct mnl_socket *socket = narrow(plain(), "app/", 0);
+	struct mnl_socket *socket = narrow(plain(), "app/", 0), *lent = lent_by(1001);
 
 	CHECK(!system(command) && !genl_family(root, PAXOS_KV_GENL_NAME, &kv));
 	CHECK(!(BEGIN(INFO), ask(root)));
 	CHECK((BEGIN(INFO), ask(socket)) == -EBADFD);
 	CHECK((BEGIN(NARROW), ask(socket)) == -EBADFD);
 	CHECK((begin(paxos, PAXOS_CMD_CAMPAIGN, NLM_F_ACK), ask(socket)) == -EPERM);
+	/* A lent socket works again once the agent has brought the grants. */
+	while (GET(lent, STR(KEY, "app/")) == -EPERM)
+		usleep(10000);
+	CHECK(got.error != -EBADFD && GET(lent, STR(KEY, "secret")) == -EPERM);
+	CHECK((begin(paxos, PAXOS_CMD_CAMPAIGN, NLM_F_ACK), ask(lent)) == -EPERM);
 }
 
 /* --- Grants --- */
@@ -686,6 +707,25 @@ static void callers(void)
 	CHECK(read_as(1001, opened_by(1002), "app/") == -EPERM);
 	CHECK(read_as(0, opened_by(1002), "app/") == -EPERM);
 	CHECK(!read_as(0, opened_by(1001), "app/") && read_as(0, opened_by(1001), "secret") == -EPERM);
+}
+
+/* Root sends with an address, so Linux does not look at the opener's capabilities. */
+static void lent(void)
+{
+	struct mnl_socket *socket = lent_by(1001);
+
+	CHECK(!GET(socket, STR(KEY, "app/")) && GET(socket, STR(KEY, "secret")) == -EPERM);
+	CHECK(!read_as(1002, socket, "app/") && read_as(1002, socket, "lock/jobs") == -EPERM);
+	CHECK((BEGIN(NARROW), prefix("secret", false, false), ask(socket)) == -EPERM);
+	is_lent = true;
+	own_revision = 1;
+	CHECK(try_family(socket, PAXOS_GENL_NAME, &paxos));
+	CHECK(try_family(socket, PAXOS_KV_GENL_NAME, &kv));
+	/* Nobody lends root's rights, or another user's. */
+	CHECK((BEGIN(LEND), ask(root)) == -EPERM);
+	socket = opened_by(1001);
+	CHECK((BEGIN(LEND), ask(socket)) == -EPERM);
+	CHECK(!seteuid(1001) && (BEGIN(LEND), ask(root)) == -EPERM);
 }
 
 static void refused_alone(unsigned int n)
@@ -1022,6 +1062,7 @@ int main(int argc, char **argv)
 		{ "hoard", hoard }, { "ephemerals", ephemerals }, { "reader", reader },
 		{ "ahead", ahead }, { "line", line }, { "crowd", crowd }, { "share", share },
 		{ "revoked", revoked }, { "deleted", deleted }, { "refusals", refusals },
+		{ "lent", lent },
 	};
 	unsigned int i;
 

@@ -378,6 +378,12 @@
  *	PAXOS_KV_RIGHT_RESERVE. -ENAMETOOLONG: the prefix is over PAXOS_KV_USAGE_KEY_MAX;
  *	-EBUSY: 8 other sockets have announced one. PAXOS_KV_A_USED, optional: what the
  *	keys take by the sender's count. Without it, or with 0, the store's count is used
+ *
+ * PAXOS_KV_CMD_LEND (scope): narrow this socket, for good, to the grants that its opener
+ *	has at the time of each later command, in any group. The sender's ids and
+ *	capabilities no longer count, and the opener's limits apply. This outlasts a reload
+ *	of the module. -EPERM: the opener has CAP_NET_ADMIN or no grant in PAXOS_KV_A_GROUP,
+ *	or the sender's credentials are not the very same; -EBUSY: the socket has a filter
  */
 #ifndef _UAPI_LINUX_PAXOS_KV_H
 #define _UAPI_LINUX_PAXOS_KV_H
@@ -667,6 +673,7 @@ enum paxos_kv_cmd {
 	PAXOS_KV_CMD_ACCESS_GET,
 	PAXOS_KV_CMD_USAGE,
 	PAXOS_KV_CMD_QUOTA,
+	PAXOS_KV_CMD_LEND,
 	__PAXOS_KV_CMD_MAX
 };
 

@@ -36,6 +36,7 @@ refusal() {
 		echo 'module is too old for this' ;;
 	@(dc04019|158e80b|today):@(571c539|444919a|1e1d7c9):@(grants|volume-open))
 		echo 'module is too old for this' ;;
+	today:!(today):lend) echo 'module is too old for this' ;;
 	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
 	444919a:571c539:range) echo 'integer out of range' ;;
 	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
@@ -351,11 +352,14 @@ a_service_is_run_and_steered() {
 
 a_container_uses_its_grant() {
 	local -x PAXOS_ACCESS=$work/access
+	local plain=() old
+	old=$(refusal lend)
 	since_1_6 || return 0
 	tried paxos-access
-	spawn 1 lending listen paxos-access
-	until_true refused 1 'of the host needs a Grant' unshare --net paxosctl kv get kept
-	if [ -z "$(refusal grants)" ]; then
+	[ "$programs" = 158e80b ] || plain=(setpriv --inh-caps=-all --bounding-set=-all)
+	spawn 1 lending listen "${plain[@]}" paxos-access
+	until_true refused 1 "${old:-of the host needs a Grant}" unshare --net paxosctl kv get kept
+	if [ -z "$old$(refusal grants)" ]; then
 		sed -i '/^\[Group\]/a Grant = 0 read kept' "$PAXOS_RUN/1.conf"
 		kill -HUP "$(agent_pid 1)"
 		until_true unshare --net paxosctl kv get kept

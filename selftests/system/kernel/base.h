@@ -33,6 +33,7 @@ typedef __s32 s32;
 #define __read_mostly
 #define __ro_after_init
 #define __percpu
+#define __force
 #define __rcu
 #define __acquires(lock)
 #define __releases(lock)

@@ -110,7 +110,7 @@ struct sk_filter {
 #define bpf_prog_create(to, program)	((void)(program), -EOPNOTSUPP)
 #define bpf_prog_size(length)		(length)
 
-enum { SOCK_DEAD, SOCK_FILTER_LOCKED };
+enum { SOCK_DEAD, SOCK_DONE, SOCK_FILTER_LOCKED };
 
 struct socket {
 	struct sock *sk;
