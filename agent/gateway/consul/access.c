@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <sodium.h>
 #include "access.h"
+#include "acl/mode.h"
 #include "acl/records.h"
 #include "common/config_lines.h"
 #include "feed.h"
@@ -145,7 +146,7 @@ static bool is_public_name(struct bytes host)
 /* Does a client without a token have only what was granted to the anonymous one? */
 static bool needs_token(void)
 {
-	return (n_tokens || options.acl == ACL_DENY) && !(options.acl && options.default_token);
+	return mode_now() == MODE_TOKENS || (mode_now() == MODE_DENY && !options.default_token);
 }
 
 void access_field(struct http1 *http1, struct bytes name, struct bytes value)
@@ -159,7 +160,7 @@ void access_field(struct http1 *http1, struct bytes name, struct bytes value)
 	} else if (is_field(name, "Host") && !options.allow_anonymous && !connection->tls &&
 		   !connection->monitor && is_public_name(value)) {
 		http1->named = true;
-		http1->page |= !n_tokens && !options.acl;
+		http1->page |= !(mode_now() & MODE_DENY);
 	}
 }
 
@@ -193,21 +194,25 @@ static struct rights *file_rights(enum access access)
 	return rights_get(made[access]);
 }
 
+static struct rights *credential_rights(const char *credential)
+{
+	/* Until the mirror is loaded, not even the mode is known. */
+	if (!feed_revision() || mode_now() == MODE_TOKENS)
+		return NULL;
+	return mode_now() & MODE_ACL ? acl_rights(acl_token_of(credential)) : file_rights(ACCESS_WRITE);
+}
+
 /* Writes @credential only if the token is not from a file. */
 static struct rights *access_find(const char *secret, char credential[CREDENTIAL_SIZE])
 {
 	enum access access;
 
-	if (!options.acl && !n_tokens)
-		return file_rights(ACCESS_WRITE);
-	if (options.acl && !secret)
-		secret = options.default_token ?: ANONYMOUS_SECRET;
+	if (!secret && mode_now() != MODE_TOKENS)
+		secret = options.default_token;
 	access = secret && n_tokens ? token_access(secret) : ACCESS_NONE;
-	if (access || !options.acl)
+	if (access)
 		return file_rights(access);
-	mirror_credential(credential, secret);
-	/* Until the mirror is loaded, not even the anonymous token's policies are known. */
-	return feed_revision() ? acl_rights(acl_token_of(credential)) : NULL;
+	return credential_rights(mirror_credential(credential, secret ?: ANONYMOUS_SECRET));
 }
 
 struct rights *access_resolve(const char *secret)
@@ -217,7 +222,7 @@ struct rights *access_resolve(const char *secret)
 
 struct rights *access_for_dns(void)
 {
-	return options.acl ? access_resolve(NULL) : file_rights(ACCESS_READ);
+	return mode_now() & MODE_ACL ? access_resolve(NULL) : file_rights(ACCESS_READ);
 }
 
 static bool is_secret(const char *token)
@@ -227,7 +232,13 @@ static bool is_secret(const char *token)
 
 bool access_from_page(const struct request *request)
 {
-	return options.acl && request->http1->named && !is_secret(access_token(request));
+	return mode_now() & MODE_ACL && request->http1->named && !is_secret(access_token(request));
+}
+
+bool access_lacks_certificate(const struct request *request)
+{
+	return mode_now() & MODE_CERTIFICATES &&
+	       !(request->http1->connection->tls && consul->settings.client_ca[0]);
 }
 
 bool access_identify(struct request *request)
@@ -242,7 +253,8 @@ bool access_identify(struct request *request)
 
 bool access_lasts(const struct request *request)
 {
-	return !*request->credential || acl_token_of(request->credential);
+	return !*request->credential || !(mode_now() & MODE_DENY) ||
+	       (mode_now() & MODE_ACL && acl_token_of(request->credential));
 }
 
 bool access_renew(struct request *request)
@@ -251,7 +263,7 @@ bool access_renew(struct request *request)
 
 	if (!*request->credential)
 		return true;
-	rights = acl_rights(acl_token_of(request->credential));
+	rights = credential_rights(request->credential);
 	if (!rights)
 		return false;
 	rights_put(request->rights);
@@ -287,5 +299,6 @@ void access_start(void)
 	static const struct gate gate = { .knows = access_knows };
 
 	consul->wire->gate = &gate;
+	mode_start();
 	acl_start();
 }

@@ -8,6 +8,8 @@
 
 #define ACCESS_PAGE \
 	"requests from web pages are rejected: this one has an Origin, or a public Host name; see paxos-consul(8)"
+#define ACCESS_CERTIFICATE \
+	"Permission denied: this cluster requires a client certificate; see ClientCA in consul.conf(5)"
 #define ACCESS_READ_ONLY "Permission denied: the token is read-only"
 #define ACCESS_NOT_FOUND "ACL not found"
 #define ACCESS_BOOTSTRAP "/v1/acl/bootstrap"
@@ -32,6 +34,8 @@ struct rights *access_resolve(const char *secret);
 struct rights *access_for_dns(void);
 /* Could a web page have sent it, to use the rights of requests without a token? */
 bool access_from_page(const struct request *request);
+/* Do other members admit only clients with certificates, while this one has shown none? */
+bool access_lacks_certificate(const struct request *request);
 /* Set the request's rights and credential. False: its token is unknown. */
 bool access_identify(struct request *request);
 /* Look up the request's token again. False: it is gone. The second also takes its new rights. */

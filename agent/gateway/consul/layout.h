@@ -21,7 +21,12 @@
  *	acl/bootstrap		exists once the first token was handed out
  *	guard//acl		put by every change of those three
  *
- * Those are JSON, and every gateway mirrors them. The clients' values are not mirrored:
+ * Those are JSON, and every gateway mirrors them. It also mirrors these, which are plain text:
+ *
+ *	acl/mode		see acl/mode.h
+ *	acl/datacenter		that of the hosts with ACLDefaultPolicy, unless it is the default
+ *
+ * The clients' values are not mirrored:
  *
  *	value/KEY		struct entry_head, then the value
  *	value/KEY NUL		the ID of the holder, so that one read finds both
@@ -43,6 +48,8 @@
 #define LAYOUT_TOKEN	LAYOUT_ACL "token/"
 #define LAYOUT_POLICY	LAYOUT_ACL "policy/"
 #define LAYOUT_BOOTSTRAP LAYOUT_ACL "bootstrap"
+#define LAYOUT_MODE	LAYOUT_ACL "mode"
+#define LAYOUT_DATACENTER LAYOUT_ACL "datacenter"
 #define LAYOUT_ACL_GUARD LAYOUT_GUARD "/acl"
 #define LAYOUT_VALUE	"value/"	/* sorts last */
 

@@ -186,9 +186,14 @@ const struct snapshot *mirror_before(void)
 
 void mirror_settle(void)
 {
+	const struct observer *observer;
+
 	if (unsettled)
 		mirror_release(&before);
 	unsettled = false;
+	for (observer = observers; observer; observer = observer->next)
+		if (observer->settled)
+			observer->settled();
 }
 
 void mirror_view(const struct snapshot *snapshot)
@@ -250,8 +255,11 @@ static bool record_fits(const char *key, json_t *json)
 /* NULL: it counts as absent, or errno is ENOMEM. */
 static json_t *record_parse(const char *key, struct paxos_bytes value)
 {
-	json_t *json = json_loadb(value.at, value.length, 0, NULL);
+	json_t *json;
 
+	if (!strcmp(key, LAYOUT_MODE) || !strcmp(key, LAYOUT_DATACENTER))
+		return json_stringn_nocheck(value.at ?: "", value.length);
+	json = json_loadb(value.at, value.length, 0, NULL);
 	if (json ? record_fits(key, json) : errno == ENOMEM)
 		return json;
 	json_decref(json);

@@ -76,10 +76,12 @@ static inline const char *record_text(const struct record *record, const char *n
  * struct observer - follows the mirror. It may submit updates
  * @changed: a record has changed in @revision; @was or @is may be NULL. The mirror has @is
  *	already, but perhaps not the rest of that revision. A load reports all records
+ * @settled: the mirror has all of a revision or load. May be NULL
  * @loaded: the mirror was read whole, at the start or after it lost track. May be NULL
  */
 struct observer {
 	void (*changed)(const struct record *was, const struct record *is, uint64_t revision);
+	void (*settled)(void);
 	void (*loaded)(void);
 	struct observer *next;
 };

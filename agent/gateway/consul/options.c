@@ -18,7 +18,7 @@
 #define SIZE_MOST	    (512 << 10)
 
 struct options options = {
-	.datacenter = "dc1",
+	.datacenter = OPTIONS_DATACENTER,
 	.domain = "consul",
 	.node_timeout = 10000,
 	.dead_client_timeout = DEAD_CLIENT_TIMEOUT,
@@ -226,9 +226,9 @@ static const char *set_read_tokens(struct settings *settings, const char *value)
 
 static const char *set_acl(struct settings *settings, const char *value)
 {
-	options.acl = !strcasecmp(value, "allow") ? ACL_ALLOW :
-		      !strcasecmp(value, "deny") ? ACL_DENY : ACL_OFF;
-	settings->tokens |= options.acl == ACL_DENY;
+	options.acl = !strcasecmp(value, "allow") ? MODE_ACL :
+		      !strcasecmp(value, "deny") ? MODE_DENY : MODE_OFF;
+	settings->tokens |= options.acl == MODE_DENY;
 	return options.acl ? NULL : "allow or deny";
 }
 
@@ -378,10 +378,8 @@ const char *options_complete(struct settings *settings)
 		return "DNSListen has both an address and none";
 	if (!dns_off && !options.n_dns_listen)
 		set_dns_listen(settings, "127.0.0.1");
-	if (options.acl == ACL_ALLOW && access_has_files())
+	if (options.acl == MODE_ACL && access_has_files())
 		return "ACLDefaultPolicy = allow contradicts the token files: use deny, with which they keep their meaning";
-	if (options.default_token && !options.acl && !is_client())
-		return "DefaultTokenFile requires ACLDefaultPolicy";
 	if (options.allow_anonymous && settings->tokens && !options.acl)
 		return "AllowAnonymous contradicts the token files: with them, every client needs a token";
 	if (!options.allow_anonymous && is_open(settings))

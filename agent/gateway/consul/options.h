@@ -7,7 +7,14 @@
 #include "common/config_table.h"
 #include "gateway/gateway.h"
 
-enum acl_default { ACL_OFF, ACL_ALLOW, ACL_DENY };
+/* Each bit takes something away, so the union of two modes is as strict as both. */
+enum mode {
+	MODE_OFF = 0,
+	MODE_ACL = 1,		/* alone: ACLDefaultPolicy = allow */
+	MODE_TOKENS = 2,	/* alone: token files */
+	MODE_DENY = MODE_ACL | MODE_TOKENS,
+	MODE_CERTIFICATES = 4,	/* ClientCA on all listeners; never with MODE_TOKENS */
+};
 
 /**
  * struct options - see consul.conf(5)
@@ -20,6 +27,7 @@ enum acl_default { ACL_OFF, ACL_ALLOW, ACL_DENY };
  * @recursors: @n_recursors places with a port
  * @n_servers: of Servers, which client/servers.c keeps; 0: this is a member
  * @server_name: that their certificates must have; "": the host in Servers
+ * @acl: of ACLDefaultPolicy. What applies is mode_now()
  * @default_token, @agent_token: secrets, or NULL
  */
 struct options {
@@ -39,7 +47,7 @@ struct options {
 	char services[PATH_MAX];
 	unsigned int n_servers;
 	char server_name[SETTINGS_TEXT];
-	enum acl_default acl;
+	enum mode acl;
 	char *default_token, *agent_token;
 	bool allow_anonymous;
 	bool script_checks;
@@ -49,6 +57,7 @@ struct options {
 #define NODE_TIMEOUT_LEAST 100
 #define NODE_TIMEOUT_MOST  3600000
 
+#define OPTIONS_DATACENTER "dc1"
 #define OPTIONS_SERVICES "/etc/paxos/consul.d"
 #define OPTIONS_OPEN \
 	"lets anyone on other hosts change all keys and services: set TokenFile, or ClientCA with https://, or AllowAnonymous = yes"

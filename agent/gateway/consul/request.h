@@ -29,6 +29,7 @@ struct parameter {
  * @fields: more header fields for the answer, or NULL
  * @filter: of ?filter, or NULL
  * @gets: it is a GET
+ * @only_reads: it is a transaction that was admitted without a quorum
  * @gzip: the client accepts that
  * @rights: of its token, released with the request
  * @credential: finds that token in the mirror again; "" if the rights cannot change
@@ -52,7 +53,7 @@ struct request {
 	uint64_t contact;
 	const char *fields;
 	const struct filter *filter;
-	bool gets, gzip;
+	bool gets, only_reads, gzip;
 	struct rights *rights;
 	char credential[CREDENTIAL_SIZE];
 	void (*ended)(struct request *request);

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "access.h"
+#include "acl/mode.h"
 #include "feed.h"
 #include "filter.h"
 #include "fleet.h"
 #include "gateway/net/timer.h"
 #include "gateway/store/consistency.h"
+#include "gateway/store/group.h"
 #include "layout.h"
 #include "options.h"
 #include "query.h"
@@ -190,12 +192,14 @@ static void route_serve(struct request *request)
 	}
 	if (access_from_page(request) && !layout_after(request->rest, "/v1/status/"))
 		fault_set(&fault, 403, ACCESS_PAGE);
+	else if (access_lacks_certificate(request) && !layout_after(request->rest, "/v1/status/"))
+		fault_set(&fault, 403, ACCESS_CERTIFICATE);
 	else if (!request->rights && !is_public(request))
-		fault_set(&fault, 403, options.acl ? ACCESS_NOT_FOUND :
+		fault_set(&fault, 403, mode_now() & MODE_ACL ? ACCESS_NOT_FOUND :
 			  "Permission denied: the token is missing or unknown");
 	else if (has_control(request->rest))
 		fault_set(&fault, 400, "The path must not contain control characters");
-	else if (!options.acl && layout_after(request->rest, "/v1/acl/"))
+	else if (!(mode_now() & MODE_DENY) && layout_after(request->rest, "/v1/acl/"))
 		fault_set(&fault, 501, "ACL support disabled: set ACLDefaultPolicy" MANUAL);
 	else if (!route)
 		route_missing(request->rest, &fault);
@@ -285,19 +289,21 @@ static bool takes_old_rights(const struct request *request)
 	if (request->gets)
 		return query_may_be_stale(request) || layout_after(request->rest, "/v1/agent/") ||
 		       !strcmp(request->rest, FLEET_DNS);
-	return layout_after(request->rest, "/v1/session/renew/") ||
+	return request->only_reads || layout_after(request->rest, "/v1/session/renew/") ||
 	       layout_after(request->rest, FLEET_RENEW) ||
 	       (check && !layout_after(check, "register") && !layout_after(check, "deregister"));
 }
 
 /*
  * A token that another gateway has just created must work here, so only a quorum can say that one
- * is unknown. And a mirror that lags must not delay a revocation.
+ * is unknown. And a mirror that lags must not delay a revocation, or a stricter mode.
  */
 void route_request(struct request *request)
 {
 	const bool known = request->rights || access_identify(request);
 
+	request->only_reads = !strcmp(request->rest, "/v1/txn") && query_may_be_stale(request) &&
+			      !store_group(consul->store)->leader;
 	if (!*request->credential || is_public(request))
 		route_serve(request);
 	else if (takes_old_rights(request) ? !known && feed_revision() :

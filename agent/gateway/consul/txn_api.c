@@ -171,6 +171,8 @@ static void txn_serve(struct request *request)
 		parse_step(txn, json_array_get(operations, i), &fault);
 	if (txn->writes && rights_read_only(request->rights))
 		fault_set(&fault, 403, ACCESS_READ_ONLY);
+	if (txn->writes && request->only_reads)
+		fault_of_error(&fault, -ENOLINK);
 	if (fault.code)
 		reply_fault(request, &fault);
 	else if (txn->writes || query_mode(request, &txn->stale))

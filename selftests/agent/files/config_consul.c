@@ -48,10 +48,10 @@ static int consul_read(void)
 	REQUIRE(options.dns_ttl <= 86400000 && !(options.dns_ttl % 1000));
 	REQUIRE(options.node_timeout >= 100 && options.node_timeout <= 3600000);
 	REQUIRE(options.min_session_ttl >= 100 && options.min_session_ttl <= 3600000);
-	REQUIRE(settings.tokens == (n_tokens || options.acl == ACL_DENY) && n_tokens <= 256);
+	REQUIRE(settings.tokens == (n_tokens || options.acl == MODE_DENY) && n_tokens <= 256);
 	for (unsigned int i = 0; i < settings.n_listen; i++)
 		REQUIRE(!place_is_public(settings.listen[i]) || options.allow_anonymous ||
-			n_tokens || options.acl == ACL_DENY ||
+			n_tokens || options.acl == MODE_DENY ||
 			(place_is_tls(settings.listen[i]) && *settings.client_ca));
 	settings_free(&settings);
 	return 0;

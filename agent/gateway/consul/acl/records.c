@@ -3,8 +3,8 @@
 #include <time.h>
 #include "common/say.h"
 #include "gateway/consul/access.h"
-#include "gateway/consul/options.h"
 #include "gateway/consul/topic.h"
+#include "mode.h"
 #include "records.h"
 
 #define CACHE_MOST (32 << 20)	/* bytes, at which it is emptied */
@@ -80,9 +80,9 @@ static bool applies(const json_t *json)
 	size_t i;
 
 	json_array_foreach(list, i, name)
-		if (!strcasecmp(json_string_value(name) ?: "", options.datacenter))
+		if (!strcasecmp(json_string_value(name) ?: "", mode_datacenter()))
 			return true;
-	return only ? !strcasecmp(only, options.datacenter) : !json_array_size(list);
+	return only ? !strcasecmp(only, mode_datacenter()) : !json_array_size(list);
 }
 
 static bool add_identity(json_t *all, const json_t *identity)
@@ -119,7 +119,7 @@ static bool add_policy(json_t *all, const struct record *policy)
 /* A policy that cannot be read may have had a "deny", so it leaves the token without rights. */
 static struct rights *rights_merge(const struct record *token)
 {
-	const bool allow = options.acl == ACL_ALLOW;
+	const bool allow = !(mode_now() & MODE_TOKENS);
 	json_t *all = json_pack("{ss}", "default", allow ? "write" : "deny"), *each;
 	const struct record *policy;
 	struct rights *rights;
@@ -154,6 +154,8 @@ static void source_of(uint8_t source[SOURCE], const struct record *token)
 	size_t i;
 
 	crypto_generichash_init(&state, NULL, 0, SOURCE);
+	source_add((char []){ mode_now() }, 1, &state);
+	source_add(mode_datacenter(), strlen(mode_datacenter()) + 1, &state);
 	json_array_foreach(json_object_get(token->json, "Policies"), i, id) {
 		policy = acl_find(LAYOUT_POLICY, json_string_value(id) ?: "");
 		if (policy)
@@ -208,7 +210,7 @@ struct rights *acl_rights(const struct record *token)
 
 static void acl_warn_if_open(void)
 {
-	if (options.acl && !access_has_files() && !mirror_get(LAYOUT_BOOTSTRAP))
+	if (mode_now() & MODE_ACL && !access_has_files() && !mirror_get(LAYOUT_BOOTSTRAP))
 		say_warning("ACL bootstrap is open, so the first caller gets a management token: run consul acl bootstrap");
 }
 

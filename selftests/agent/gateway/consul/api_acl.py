@@ -4,14 +4,17 @@
 import json
 import socket
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import dns.message
 import dns.query
 
 from cases import cleanup, equal, main, start, together, until
+from clients import client, members
 from keys import METRICS, QUIET, background, metric, op
 from servers import PATIENCE
+import pki
 
 DENY, ALLOW = "ACLDefaultPolicy = deny", "ACLDefaultPolicy = allow"
 ROOT, OTHER = (f"{digit * 8}-0000-0000-0000-000000000000" for digit in "ab")
@@ -72,6 +75,115 @@ def addresses(gateway, name, kind="A"):
     response = dns.query.udp(dns.message.make_query(name, kind), "127.0.0.1", PATIENCE,
                              gateway.dns_port)
     return sorted(str(record) for records in response.answer for record in records)
+
+
+def reconfigure(gateway, *lines):
+    """Restart it with LINES as its only settings for access."""
+    kept = [line for line in gateway.config.read_text().splitlines()
+            if not line.startswith(("ACL", "TokenFile", "Datacenter"))]
+    gateway.config.write_text("\n".join([*kept, *lines, ""]))
+    gateway.stop()
+    gateway.start(healthy=False)
+
+
+def mode(gateway):
+    return gateway.paxosctl("kv", "get", "--prefix", "consul/acl/mode").split()[1:]
+
+
+def set_mode(gateway, name):
+    gateway.paxosctl("kv", "put", "--reserved", "consul/acl/mode", name)
+
+
+def status(gateway, secret="", path="kv/vault"):
+    return ask(gateway, secret, "GET", path).status
+
+
+def test_a_running_gateway_and_its_client_follow_the_stored_mode():
+    gateway, bare = members(2, QUIET, "AllowSnapshot = yes")
+    outside = client([bare])
+    bare.ok("PUT", "/v1/kv/vault", "key")
+    waiting = blocked(bare, "", "kv/vault?")
+    reconfigure(gateway, DENY)
+    equal(until(lambda: mode(gateway)), ["deny"])
+    equal(waiting.result().status, 403)
+    gateway.ok("PUT", "/v1/acl/bootstrap", {"BootstrapSecret": ROOT})
+    for host in bare, outside:
+        equal([status(host, "", path) for path in ("kv/vault", "kv/vault?stale", "snapshot")],
+              [403] * 3)
+        equal(ask(host, "", "DELETE", "kv/?recurse").status, 403)
+        equal(addresses(host, "node2.node.consul"), [])
+        equal(status(host, ROOT), 200)
+    # Neither a line nor the store alone can loosen it.
+    set_mode(bare, "off")
+    until(lambda: mode(bare) == ["deny"])
+    reconfigure(gateway, ALLOW)
+    equal([status(gateway), status(bare)], [403, 403])
+    set_mode(bare, "allow")
+    until(lambda: status(gateway) == status(bare) == 200)
+    equal(status(bare, OTHER), 403)
+    reconfigure(gateway)
+    set_mode(bare, "off")
+    until(lambda: status(bare, OTHER) == 200)
+    set_mode(bare, "of")
+    until(lambda: status(bare) == 403)
+
+
+def test_a_gateway_that_cannot_read_the_mode_serves_nothing():
+    gateway, bare = start(2, METRICS, QUIET)
+    stall_feed(bare, gateway)
+    reconfigure(gateway, DENY)
+    until(lambda: mode(gateway))
+    time.sleep(0.5)
+    late = [background(bare, method, f"/v1/kv/wake{query}")
+            for method, query in (("GET", ""), ("GET", "?stale"), ("DELETE", ""))]
+    time.sleep(0.1)
+    bare.fault("none", "release")
+    equal([each.result().status for each in late], [403] * 3)
+    bare.stop()
+    hits = bare.fault("held get 100")
+    starting = ThreadPoolExecutor(1).submit(bare.start, healthy=False)
+    until(lambda: bare.fault() > hits)
+    early = background(bare, "DELETE", "/v1/kv/wake")
+    time.sleep(0.1)
+    bare.fault("none", "release")
+    starting.result()
+    equal(early.result().status, 403)
+
+
+def test_acls_without_a_stored_mode_mean_deny_until_a_host_knows_better():
+    gateway, = cluster(1, ALLOW, "Datacenter = east")
+    root(gateway, "PUT", "kv/vault", "key")
+    root(gateway, "PUT", "acl/policy", {"Name": "a", "Datacenters": ["east"],
+                                        "Rules": rule("key", "vault", "deny")})
+    secret = root(gateway, "PUT", "acl/token", {"Policies": [{"Name": "a"}]})["SecretID"]
+    reconfigure(gateway)
+    equal([status(gateway), status(gateway, secret)], [200, 403])
+    gateway.paxosctl("kv", "del", "--reserved", "--prefix", "consul/acl/mode")
+    reconfigure(gateway)
+    equal([status(gateway), status(gateway, ROOT), mode(gateway)], [403, 200, []])
+    reconfigure(gateway, ALLOW)
+    equal([status(gateway), until(lambda: mode(gateway))], [200, ["allow"]])
+
+
+def test_token_files_and_client_certificates_protect_the_other_hosts_too():
+    Path("write").write_text(ROOT)
+    gateway, bare = start(2, QUIET)
+    reconfigure(gateway, f"TokenFile = {Path.cwd()}/write")
+    until(lambda: status(bare) == 403)
+    equal(addresses(bare, "node2.node.consul"), ["127.0.0.2"])
+    # So that DNS goes on when the ACLs are turned on.
+    root(gateway, "PUT", "acl/policy", {"Name": "dns", "Rules": rule("node_prefix", "", "read")})
+    root(gateway, "PUT", f"acl/token/{ANONYMOUS}", {"Policies": [{"Name": "dns"}]})
+    equal(status(bare, "", "catalog/nodes"), 403)
+    gateway.stop()
+    set_mode(bare, "off")
+    until(lambda: status(bare) == 404)
+    pki.issue("ca", "authority")
+    pki.issue("server", "server", "ca")
+    gateway.config.write_text(gateway.config.read_text().replace("Listen = ", "Listen = https://", 1))
+    reconfigure(gateway, f"ClientCA = {Path.cwd()}/ca.pem", f"Certificate = {Path.cwd()}/server.pem",
+                f"PrivateKey = {Path.cwd()}/server.key")
+    until(lambda: b"client certificate" in ask(bare, "", "GET", "kv/vault").body)
 
 
 def test_one_bootstrap_wins_and_paxosctl_allows_another():

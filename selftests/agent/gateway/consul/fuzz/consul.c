@@ -21,7 +21,7 @@
 #include "fuzz.h"
 
 #define PEERS	    3
-#define OWN_RECORDS 5		/* node, service, check, guard and alive */
+#define OWN_RECORDS 6		/* node, service, check, guard, alive and mode */
 #define BUDGET	    (64 << 20)	/* of all arenas */
 #define GO_ON	    "HTTP/1.1 100 Continue\r\n\r\n"
 
@@ -378,7 +378,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 	struct peer *peer;
 
 	if (!consul) {
-		options.acl = ACL_ALLOW;
+		options.acl = MODE_ACL;
 		host_start();
 		empty_store();
 	}
