@@ -372,6 +372,7 @@ const char *options_complete(struct settings *settings)
 
 	if (wrong)
 		return wrong;
+	options.starter = getuid();
 	if (!options.node[0] && (gethostname(host, sizeof(host)) || set_node(settings, host)))
 		return "this host's name is not a valid node name: set NodeName";
 	if (dns_off && options.n_dns_listen)

@@ -28,6 +28,7 @@ enum mode {
  * @n_servers: of Servers, which client/servers.c keeps; 0: this is a member
  * @server_name: that their certificates must have; "": the host in Servers
  * @acl: of ACLDefaultPolicy. What applies is mode_now()
+ * @starter: the user who started the gateway
  * @default_token, @agent_token: secrets, or NULL
  */
 struct options {
@@ -48,6 +49,7 @@ struct options {
 	unsigned int n_servers;
 	char server_name[SETTINGS_TEXT];
 	enum mode acl;
+	uid_t starter;
 	char *default_token, *agent_token;
 	bool allow_anonymous;
 	bool script_checks;

@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include "api.h"
 #include "gateway/consul/agent/define.h"
+#include "gateway/consul/caller.h"
 #include "gateway/consul/history.h"
 #include "gateway/consul/query.h"
 #include "gateway/consul/stats.h"
@@ -255,6 +256,23 @@ static void random_id(char text[UUID_SIZE])
 	uuid_text(id, text);
 }
 
+static void change_begin(struct acl_change *change)
+{
+	/* No node has this name. */
+	update_submit(&change->update, "", change_plan, change_done);
+}
+
+static void change_scanned(struct store_call *ask, const struct paxos_result *result)
+{
+	struct acl_change *change = owner_of(ask, struct acl_change, scan.ask);
+
+	change->values = result->n_pairs;
+	if (result->error)
+		reply_error(change->request, result->error);
+	else
+		change_begin(change);
+}
+
 static void change_submit(struct request *request,
 			  void (*plan)(struct acl_change *change, struct fault *fault))
 {
@@ -274,8 +292,14 @@ static void change_submit(struct request *request,
 		change->id[i] = tolower((unsigned char)request->rest[i]);
 	random_id(change->fresh);
 	random_id(change->secret);
-	/* No node has this name. */
-	update_submit(&change->update, "", change_plan, change_done);
+	change->stranger = plan == token_bootstrap && !access_has_files() &&
+			   caller_of(request) != CALLER_ROOT;
+	if (!change->stranger)
+		return change_begin(change);
+	change->scan = (struct scan){ .purpose = READ_LATEST, .limit = 1 };
+	scan_set(&change->scan, consul, PAXOS_F_PREFIX | PAXOS_F_KEYS, paxos_string(LAYOUT_VALUE),
+		 NO_BYTES);
+	scan_start(&change->scan, consul->store, change_scanned);
 }
 
 static void put_token(struct request *request)

@@ -7,6 +7,7 @@
 #include "gateway/consul/access.h"
 #include "gateway/consul/catalog/internal.h"
 #include "gateway/consul/session.h"
+#include "gateway/store/scan.h"
 #include "records.h"
 
 /**
@@ -15,6 +16,7 @@
  * @given: the request's body, or NULL
  * @id: from the path, or ""
  * @fresh, @secret: random, for a new record
+ * @stranger: the caller may bootstrap only an unused store; @values: the store has some
  * @key: of the record that is the answer; "": the answer is true
  */
 struct acl_change {
@@ -24,6 +26,8 @@ struct acl_change {
 	const json_t *given;
 	char id[UUID_SIZE], fresh[UUID_SIZE], secret[UUID_SIZE];
 	char key[KEY_SIZE];
+	struct scan scan;
+	bool stranger, values;
 };
 
 /* Write a record of @kind, unless there are @most already. Takes over @json. */

@@ -211,7 +211,7 @@ struct rights *acl_rights(const struct record *token)
 static void acl_warn_if_open(void)
 {
 	if (mode_now() & MODE_ACL && !access_has_files() && !mirror_get(LAYOUT_BOOTSTRAP))
-		say_warning("ACL bootstrap is open, so the first caller gets a management token: run consul acl bootstrap");
+		say_warning("ACL bootstrap is open: run consul acl bootstrap as root on a member");
 }
 
 static void acl_changed(const struct record *was, const struct record *is, uint64_t revision)

@@ -4,6 +4,8 @@
 #include <time.h>
 #include "api.h"
 #include "gateway/consul/agent/define.h"
+#include "gateway/consul/history.h"
+#include "gateway/consul/presence.h"
 #include "gateway/consul/stats.h"
 
 #define TOKENS_MOST  20000
@@ -267,6 +269,22 @@ void token_delete(struct acl_change *change, struct fault *fault)
 		update_delete(&change->update, KEY(LAYOUT_TOKEN, change->id, NULL));
 }
 
+/*
+ * A management token can also fetch a snapshot, which has the other gateways' data. And a host
+ * without ACLDefaultPolicy does not know whether the others have token files.
+ */
+static bool bootstrap_needs_root(const struct acl_change *change)
+{
+	const struct record *service;
+
+	mirror_for_each(service, LAYOUT_SERVICE)
+		if (strcmp(record_text(service, "ID"), SERVICE_SELF))
+			return true;
+	return change->values || mirror_next(LAYOUT_SESSION, NULL) ||
+	       mirror_next(LAYOUT_TOKEN, NULL) || mirror_next(LAYOUT_POLICY, NULL) ||
+	       history_inherited(0) || consul->settings.snapshot == SETTING_YES || !options.acl;
+}
+
 void token_bootstrap(struct acl_change *change, struct fault *fault)
 {
 	const struct record *done = mirror_get(LAYOUT_BOOTSTRAP);
@@ -277,6 +295,9 @@ void token_bootstrap(struct acl_change *change, struct fault *fault)
 		fault_set(fault, 403,
 			  RIGHTS_DENIED ": ACL bootstrap no longer allowed (reset index: %" PRIu64 ")",
 			  done->mod);
+	else if (change->stranger && bootstrap_needs_root(change))
+		fault_set(fault, 403,
+			  RIGHTS_DENIED ": only root may bootstrap the ACLs of a store that is in use. Run consul acl bootstrap as root on a member, against its own gateway");
 	token_put(change, token, change->fresh,
 		  parse_id(change->given, "BootstrapSecret", change->secret, fault), NULL);
 }

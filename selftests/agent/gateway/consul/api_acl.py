@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Tokens and policies. differential/acl.py checks what each rule allows."""
 import json
+import os
 import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -11,8 +12,9 @@ import dns.message
 import dns.query
 
 from cases import cleanup, equal, main, start, together, until
-from clients import client, members
+from clients import client, frozen, members
 from keys import METRICS, QUIET, background, metric, op
+from local import put_as_nobody
 from servers import PATIENCE
 import pki
 
@@ -198,6 +200,39 @@ def test_one_bootstrap_wins_and_paxosctl_allows_another():
     gateways[2].restart()
     equal(len(ask(gateways[2], secret, "GET", "acl/tokens").json), 3)
     assert "bootstrap is open" not in gateways[2].log()
+
+
+def test_only_root_bootstraps_a_store_that_is_in_use():
+    def refused(host):
+        answer = put_as_nobody(host, "acl/bootstrap", {})
+        assert answer.endswith(" 403") and "as root" in answer, answer
+
+    if os.getuid():
+        return print("# needs root")
+    gateway, = members(1, ALLOW, QUIET)
+    gateway.ok("PUT", "/v1/kv/vault", "key")
+    refused(gateway)
+    # The member cannot see who has called a client.
+    refused(client([gateway]))
+    # The kernel shows a closed socket as root's.
+    with frozen(gateway):
+        os.seteuid(65534)
+        try:
+            with socket.create_connection(("127.0.0.1", gateway.port), PATIENCE) as gone:
+                gone.sendall(b"PUT /v1/acl/bootstrap HTTP/1.0\r\n\r\n")
+        finally:
+            os.seteuid(0)
+    gateway.ok("DELETE", "/v1/kv/vault")
+    gateway.ok("PUT", "/v1/agent/service/register", {"Name": "web"})
+    refused(gateway)
+    gateway.ok("PUT", "/v1/acl/bootstrap")
+    gateway, = start(1, DENY, QUIET)
+    assert put_as_nobody(gateway, "acl/bootstrap", {}).endswith(" 200")
+    gateway.paxosctl("kv", "del", "--reserved", "--prefix", "consul/acl/")
+    gateway.begin_history()
+    gateway.restart()
+    refused(gateway)
+    gateway.ok("PUT", "/v1/acl/bootstrap")
 
 
 def test_a_nodes_services_are_filtered_by_name_and_not_by_id():

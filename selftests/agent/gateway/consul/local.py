@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """What the tests of /v1/agent share."""
 import json
+import subprocess
 from typing import Any
 
 from cases import until
@@ -14,6 +15,13 @@ def get(gateway: Gateway, path: str) -> Any:
 
 def put(gateway: Gateway, path: str, **body: object) -> None:
     gateway.ok("PUT", f"/v1/agent/{path}", body or None)
+
+
+def put_as_nobody(gateway: Gateway, path: str, body: object) -> str:
+    """The answer and its status. Only root can call this."""
+    return subprocess.check_output(
+        ["curl", "-qs", "--noproxy", "*", "-XPUT", "-w", " %{http_code}", "-d", json.dumps(body),
+         f"{gateway.address}/v1/{path}"], user=65534, text=True)
 
 
 def stored(gateway: Gateway, field: str = "Status") -> dict[str, Any]:
