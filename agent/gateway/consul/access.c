@@ -235,10 +235,9 @@ bool access_from_page(const struct request *request)
 	return mode_now() & MODE_ACL && request->http1->named && !is_secret(access_token(request));
 }
 
-bool access_lacks_certificate(const struct request *request)
+bool access_is_certified(const struct request *request)
 {
-	return mode_now() & MODE_CERTIFICATES &&
-	       !(request->http1->connection->tls && consul->settings.client_ca[0]);
+	return request->http1 && request->http1->connection->tls && consul->settings.client_ca[0];
 }
 
 bool access_identify(struct request *request)

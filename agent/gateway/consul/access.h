@@ -34,8 +34,8 @@ struct rights *access_resolve(const char *secret);
 struct rights *access_for_dns(void);
 /* Could a web page have sent it, to use the rights of requests without a token? */
 bool access_from_page(const struct request *request);
-/* Do other members admit only clients with certificates, while this one has shown none? */
-bool access_lacks_certificate(const struct request *request);
+/* Has its client shown a certificate? */
+bool access_is_certified(const struct request *request);
 /* Set the request's rights and credential. False: its token is unknown. */
 bool access_identify(struct request *request);
 /* Look up the request's token again. False: it is gone. The second also takes its new rights. */

@@ -44,7 +44,7 @@ const char *catalog_meta_problem(json_t *meta);
 
 /* As /v1/health shows them; new references. */
 json_t *catalog_show_service(const struct record *service);
-json_t *catalog_show_check(const struct record *check);
+json_t *catalog_show_check(const struct request *request, const struct record *check);
 
 /* As /v1/status shows it. */
 json_t *catalog_show_leader(void);

@@ -30,6 +30,7 @@
 #define FLEET_RIGHTS	"/v1/paxos/rights"
 #define FLEET_DNS	"/v1/paxos/dns"
 
+#define FLEET_DENIED "Permission denied: this endpoint is only for paxos-consul itself"
 #define FLEET_BODY_MOST (2 << 20)
 
 struct record;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Commits the changes that a client has planned for its node. It trusts none of them. */
 #include "access.h"
+#include "acl/mode.h"
 #include "acl/rights.h"
+#include "caller.h"
 #include "catalog/internal.h"
 #include "fleet.h"
 #include "history.h"
@@ -282,6 +284,10 @@ void fleet_commit(struct request *request)
 	if (!request_json(request, JSON_OBJECT, FLEET_BODY_MOST))
 		return;
 	fleet_check_request(request, &fault);
+	/* The answer may have the URLs and headers of the node's checks. */
+	if (!(mode_now() & MODE_TOKENS) && !access_is_certified(request) &&
+	    caller_of(request) == CALLER_USER)
+		fault_set(&fault, 403, FLEET_DENIED);
 	if (fault.code)
 		reply_fault(request, &fault);
 	else

@@ -192,7 +192,8 @@ static void route_serve(struct request *request)
 	}
 	if (access_from_page(request) && !layout_after(request->rest, "/v1/status/"))
 		fault_set(&fault, 403, ACCESS_PAGE);
-	else if (access_lacks_certificate(request) && !layout_after(request->rest, "/v1/status/"))
+	else if (mode_now() & MODE_CERTIFICATES && !access_is_certified(request) &&
+		 !layout_after(request->rest, "/v1/status/"))
 		fault_set(&fault, 403, ACCESS_CERTIFICATE);
 	else if (!request->rights && !is_public(request))
 		fault_set(&fault, 403, mode_now() & MODE_ACL ? ACCESS_NOT_FOUND :

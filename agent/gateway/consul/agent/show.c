@@ -21,9 +21,9 @@ static json_t *service_view(const struct record *service)
 	return json;
 }
 
-static json_t *check_view(const struct record *check)
+static json_t *check_view(const struct request *request, const struct record *check)
 {
-	json_t *json = catalog_show_check(check);
+	json_t *json = catalog_show_check(request, check);
 
 	catalog_set(&json, "CreateIndex", json_integer(0));
 	catalog_set(&json, "ModifyIndex", json_integer(0));
@@ -49,7 +49,7 @@ void show_services(struct request *request)
 static void add_check(struct draft *draft, const struct record *check)
 {
 	if (agent_of(check) && catalog_may(draft->request, check, LEVEL_READ))
-		draft_add(draft, record_text(check, "CheckID"), check_view(check));
+		draft_add(draft, record_text(check, "CheckID"), check_view(draft->request, check));
 }
 
 static bool list_checks(struct draft *draft)
@@ -85,7 +85,8 @@ static void worsen(const struct grade **worst, const char *name)
 			*worst = grade;
 }
 
-static void collect_checks(json_t **all, const char *service_id, const struct grade **worst)
+static void collect_checks(const struct request *request, json_t **all, const char *service_id,
+			   const struct grade **worst)
 {
 	const struct record *check;
 	json_t *json;
@@ -93,19 +94,20 @@ static void collect_checks(json_t **all, const char *service_id, const struct gr
 	for_each_check(check, options.node, service_id) {
 		if (!agent_of(check))
 			continue;
-		json = check_view(check);
+		json = check_view(request, check);
 		worsen(worst, is_maintenance(check) ? "maintenance" : text_of(json, "Status"));
 		catalog_append(all, json);
 	}
 }
 
-static json_t *health_view(const struct record *service, const struct grade **worst)
+static json_t *health_view(const struct request *request, const struct record *service,
+			   const struct grade **worst)
 {
 	const struct grade *grade = grades;
 	json_t *checks = json_array();
 
-	collect_checks(&checks, "", &grade);
-	collect_checks(&checks, record_text(service, "ID"), &grade);
+	collect_checks(request, &checks, "", &grade);
+	collect_checks(request, &checks, record_text(service, "ID"), &grade);
 	worsen(worst, grade->name);
 	return json_pack("{ss,so,so}", "AggregatedStatus", grade->name,
 			 "Service", service_view(service), "Checks", checks);
@@ -138,7 +140,7 @@ void show_health_by_id(struct request *request)
 		return reply_text(request, 500, "Bad request: Missing serviceID");
 	if (grade && !catalog_may(request, service, LEVEL_READ))
 		return reply_text(request, 403, RIGHTS_DENIED);
-	json = grade ? health_view(service, &grade) :
+	json = grade ? health_view(request, service, &grade) :
 		       json_pack("{ss,sn,sn}", "AggregatedStatus", CRITICAL, "Service", "Checks");
 	reply_health(request, grade, json);
 }
@@ -154,7 +156,7 @@ static bool list_health(struct draft *draft)
 	if (service) {
 		if (!agent_of(service) || strcmp(record_text(service, "Service"), request->rest))
 			return true;
-		json = health_view(service, &grade);
+		json = health_view(request, service, &grade);
 		draft->context = grade;
 		if (json && wants_text(request))
 			json_decref(json);

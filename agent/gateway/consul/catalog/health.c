@@ -3,17 +3,18 @@
 #include "gateway/consul/query.h"
 #include "internal.h"
 
-static void append_checks(json_t **checks, const char *node, const char *service_id)
+static void append_checks(const struct request *request, json_t **checks, const char *node,
+			  const char *service_id)
 {
 	const struct record *check;
 
 	for_each_check(check, node, service_id)
-		catalog_append(checks, catalog_show_check(check));
+		catalog_append(checks, catalog_show_check(request, check));
 }
 
 static void add_check(struct draft *draft, const struct record *check)
 {
-	draft_add(draft, NULL, catalog_show_check(check));
+	draft_add(draft, NULL, catalog_show_check(draft->request, check));
 }
 
 static void add_check_of_node(struct draft *draft, const struct record *check)
@@ -68,12 +69,13 @@ static int only_passing(const struct request *request)
 	return -EINVAL;
 }
 
-static json_t *show_health(const struct record *node, const struct record *service)
+static json_t *show_health(const struct request *request, const struct record *node,
+			   const struct record *service)
 {
 	json_t *checks = json_array();
 
-	append_checks(&checks, record_text(node, "Node"), "");
-	append_checks(&checks, record_text(node, "Node"), record_text(service, "ID"));
+	append_checks(request, &checks, record_text(node, "Node"), "");
+	append_checks(request, &checks, record_text(node, "Node"), record_text(service, "ID"));
 	return json_pack("{so,so,so}", "Node", catalog_show_node(node),
 			 "Service", catalog_show_service(service), "Checks", checks);
 }
@@ -84,7 +86,7 @@ static void add_instance(struct draft *draft, const struct record *service)
 
 	if (node && catalog_wants_service(draft->request, service) &&
 	    (!only_passing(draft->request) || catalog_health(service) == HEALTH_PASSING))
-		draft_add(draft, NULL, show_health(node, service));
+		draft_add(draft, NULL, show_health(draft->request, node, service));
 }
 
 static bool answer_service(struct draft *draft)

@@ -2,6 +2,7 @@
 /* Records as the API shows them. The results share their members with the mirror. */
 #include "gateway/consul/history.h"
 #include "gateway/consul/options.h"
+#include "gateway/consul/url.h"
 #include "internal.h"
 
 void catalog_append(json_t **array, json_t *value)
@@ -44,6 +45,29 @@ static json_t *no_proxy(void)
 	return json_pack("{s{},s{}}", "MeshGateway", "Expose");
 }
 
+/* A copy of @object, without the secrets of the URL in its member @name. */
+static json_t *with_public_url(json_t *object, const char *name)
+{
+	const char *url = json_string_value(json_object_get(object, name));
+	json_t *shown = json_copy(object);
+	char *text = url ? malloc(strlen(url) + 1) : NULL;
+
+	if (url)
+		catalog_set(&shown, name,
+			    text ? json_string(url_public(text, strlen(url) + 1, url)) : NULL);
+	free(text);
+	return shown;
+}
+
+/* The record has paxosctl's whole address, or gateways of 1.6 would keep rewriting it. */
+static json_t *public_meta(const struct record *service)
+{
+	json_t *meta = record_field(service, "Meta");
+
+	return strcmp(record_text(service, "Node"), NODE_NATIVE) ? json_incref(meta) :
+								   with_public_url(meta, "address");
+}
+
 json_t *catalog_show_node(const struct record *node)
 {
 	json_t *shown = public_fields(node);
@@ -57,18 +81,27 @@ json_t *catalog_show_service(const struct record *service)
 	json_t *shown = public_fields(service);
 
 	json_object_del(shown, "Node");
+	if (json_is_object(record_field(service, "Meta")))
+		catalog_set(&shown, "Meta", public_meta(service));
 	catalog_set(&shown, "Proxy", no_proxy());
 	catalog_set(&shown, "Connect", json_object());
 	return with_indexes(shown, service);
 }
 
-json_t *catalog_show_check(const struct record *check)
+json_t *catalog_show_check(const struct request *request, const struct record *check)
 {
 	const struct record *service = catalog_service_of(check);
 	const char *name = service ? record_text(service, "Service") : "";
 	json_t *tags = service ? record_field(service, "Tags") : NULL;
-	json_t *shown = public_fields(check);
+	json_t *shown = public_fields(check), *definition = record_field(check, "Definition");
 
+	/* An external monitor needs all of it, but that also writes the check's results. */
+	if (json_object_size(definition) && !catalog_may(request, check, LEVEL_WRITE)) {
+		definition = with_public_url(definition, "HTTP");
+		json_object_del(definition, "Header");
+		json_object_del(definition, "Body");
+		catalog_set(&shown, "Definition", definition);
+	}
 	catalog_set(&shown, "ServiceName", json_string(name));
 	catalog_set(&shown, "ServiceTags", json_incref(tags) ?: json_array());
 	return with_indexes(shown, check);
@@ -92,7 +125,7 @@ json_t *catalog_show_instance(const struct record *node, const struct record *se
 			  "ServiceAddress", record_field(service, "Address"),
 			  "ServiceTaggedAddresses", record_field(service, "TaggedAddresses"),
 			  "ServiceWeights", record_field(service, "Weights"),
-			  "ServiceMeta", json_is_object(meta) ? json_incref(meta) : json_object(),
+			  "ServiceMeta", json_is_object(meta) ? public_meta(service) : json_object(),
 			  "ServicePort", record_field(service, "Port"),
 			  "ServiceEnableTagOverride", record_field(service, "EnableTagOverride"),
 			  "ServiceProxy", no_proxy(),

@@ -3,6 +3,7 @@
 #include <strings.h>
 #include <sys/param.h>
 #include "gateway/consul/access.h"
+#include "gateway/consul/fleet.h"
 #include "gateway/consul/print.h"
 #include "gateway/consul/query.h"
 #include "gateway/consul/stats.h"
@@ -282,6 +283,8 @@ void forward_request(struct request *request)
 	call_vouch(request->call);
 	if (method == HTTP_HEAD || method == HTTP_OTHER)
 		reply_text(request, 405, "method %s not allowed", request->http1->parser.method);
+	else if (layout_after(request->rest, FLEET_COMMIT))
+		reply_text(request, 403, FLEET_DENIED);
 	else if (is_local(request->rest))
 		rights_fetch(request);
 	else if (method == HTTP_PUT && !strcmp(request->rest, "/v1/session/create"))

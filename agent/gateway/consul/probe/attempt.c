@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "attempt.h"
+#include "gateway/consul/url.h"
 #include "grpc.h"
 #include "trust.h"
 #include "usage.h"
@@ -238,19 +239,6 @@ bool attempt_begin(CURLM *multi, const struct probe_order *order, size_t length)
 	return false;
 }
 
-/* Every reader of the catalog sees the output, so leave out the URL's user and password. */
-static int name_request(const struct attempt *attempt, char *output, size_t size)
-{
-	const char *url = text(attempt, "HTTP"), *host = strstr(url, "://"), *at;
-
-	/* libcurl accepts a third slash. */
-	host = host ? host + 1 + strspn(host + 1, "/") : url;
-	at = memrchr(host, '@', strcspn(host, "/?#"));
-	snprintf(output, size, "HTTP %s %.*s%s", text(attempt, "Method"), (int)(host - url), url,
-		 at ? at + 1 : host);
-	return strlen(output);
-}
-
 static enum probe_verdict judge_grpc(const struct attempt *attempt, const char *error, char *output,
 				     size_t size)
 {
@@ -278,7 +266,9 @@ static enum probe_verdict judge(struct attempt *attempt, CURLcode code, char *ou
 	}
 	if (*text(attempt, "GRPC"))
 		return judge_grpc(attempt, code ? error : "not a gRPC server", output, size);
-	n = name_request(attempt, output, size / 2);
+	/* Every reader of the catalog sees the output. */
+	n = snprintf(output, size / 2, "HTTP %.64s ", text(attempt, "Method"));
+	n += strlen(url_public(output + n, size / 2 - n, text(attempt, "HTTP")));
 	curl_easy_getinfo(attempt->easy, CURLINFO_RESPONSE_CODE, &status);
 	/* As in Consul, only the status counts, even if the body or TLS ends abruptly. */
 	cut_short = attempt->length || code == CURLE_RECV_ERROR || code == CURLE_PARTIAL_FILE;

@@ -380,6 +380,30 @@ def test_secrets_need_the_right_to_write_acls():
           [b"Permission denied"] * 2)
 
 
+def test_only_writers_see_the_secrets_of_a_definition():
+    gateway, = cluster()
+    definition = {"HTTP": "http://me:secret@a/b?secret", "Header": {"A": ["secret"]}, "Body": "secret"}
+    root(gateway, "PUT", "catalog/register", {"Node": "far", "Address": "a",
+                                              "Check": {"Name": "c", "Definition": definition}})
+    for level, shown in ("read", {"HTTP": "http://a/b"}), ("write", definition):
+        secret = grant(gateway, level, rule("node", "far", level))["SecretID"]
+        for path in "health/node/far", "health/state/any":
+            equal(ask(gateway, secret, "GET", path).json[0]["Definition"], shown)
+
+
+def test_users_cannot_fetch_the_checks_of_a_client():
+    if os.getuid():
+        return print("# needs root")
+    gateway, = members(1, QUIET)
+    host = client([gateway])
+    host.ok("PUT", "/v1/agent/check/register", {
+        "Name": "c", "HTTP": f"http://me:secret@{gateway.address}/", "Interval": "1h"})
+    for each in gateway, host:
+        answer = put_as_nobody(each, f"paxos/commit/{host.node}", {
+            "Client": "127.0.0.1", "Datacenter": "dc1", "Domain": "consul", "Changes": {}})
+        assert answer.endswith(" 403") and "secret" not in answer, answer
+
+
 def test_another_spelling_of_a_node_gives_no_rights_to_it():
     gateway, = cluster(1, ALLOW)
     root(gateway, "PUT", "catalog/register", {"Node": "db", "Address": "127.1.0.1",

@@ -104,6 +104,9 @@ def test_http_and_tcp_results() -> None:
                Header={"X-A": ["1", "2"]})
     expect("passing", "head", HTTP=f"{web.url}/200".replace("//", "//me:secret@"), Method="HEAD")
     expect("passing", "slashes", HTTP=f"{web.url}/200".replace("//", "///me:secret@"))
+    expect("passing", "query", HTTP=f"{web.url}/200?token=a@secret")
+    expect("passing", "token", HTTP=f"{web.url}/200?token=secret")
+    expect("critical", "unescaped", HTTP=f"{web.url}/200".replace("//", "//127.0.0.1:x/secret@"))
     expect("passing", "typed", HTTP=f"{web.url}/200", Body="hi", Header={"content-type": ["a/b"]})
     expect("passing", "moved", HTTP=f"{web.url}/302?/200")
     expect("passing", "endless", HTTP=f"{web.url}/endless")
@@ -119,7 +122,8 @@ def test_http_and_tcp_results() -> None:
         assert outputs[method].endswith(f"{method} ['1', '2'] hi"), outputs[method]
     assert outputs["typed"].endswith("hi as ['a/b']"), outputs["typed"]
     assert "é" in outputs["endless"] and len(outputs["endless"].encode()) <= 4096
-    assert "secret" not in str(get(gateway, "checks"))
+    assert outputs["token"].startswith(f"HTTP GET {web.url}/200: 200"), outputs["token"]
+    assert "secret" not in f"{get(gateway, 'checks')} {outputs} {gateway.log()}"
     assert not select.select([ftp], [], [], 0)[0]
     listener.close()
     reaches(gateway, tcp="critical")

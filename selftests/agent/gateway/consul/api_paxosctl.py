@@ -66,6 +66,24 @@ def test_any_address_is_taken_and_unfit_names_are_left_out() -> None:
     equal(places(gateway), list(addresses.values()))
 
 
+def test_an_address_is_shown_without_its_secrets() -> None:
+    gateway, = start()
+    lease = grant(gateway)
+    addresses = {"pg://me:secret@db:83/app": "pg://db:83/app", "me:secret@db:80": "db:80",
+                 "jdbc:pg://db/app?password=secret": "jdbc:pg://db/app", "[::1]:81": "[::1]:81",
+                 "sql://db;password=secret": "sql://db", "pg://me:se/c@ret@db": "pg://db",
+                 "pg://me:secret?@db": "pg://", "host=db password=secret": "",
+                 '{"key":"secret","url":"http://a"}': "", "/run/socket": "/run/socket"}
+    for number, address in enumerate(addresses):
+        offer(gateway, lease, f"web/{number}", address)
+    until(lambda: len(places(gateway)) == len(addresses))
+    equal([entry["ServiceMeta"]["address"] for entry in gateway.ok("GET", "/v1/catalog/service/web")],
+          list(addresses.values()))
+    for path in "health/service/web", "catalog/node/paxosctl", "catalog/node-services/paxosctl":
+        assert "secret" not in str(gateway.ok("GET", f"/v1/{path}")), path
+    equal(gateway.ok("GET", "/v1/catalog/service/web?filter=secret+in+ServiceMeta.address"), [])
+
+
 def test_three_gateways_write_each_change_once() -> None:
     gateways = start(3)
     gateway = gateways[0]
