@@ -7,7 +7,8 @@ from select import select
 
 from cases import cleanup, draw, equal, main, start, until
 from catalog import register
-from keys import METRICS, QUIET, background, get, metric, op, put, revision, run_all, session
+from keys import (METRICS, QUIET, background, fixed_rights, get, metric, op, put, revision, run_all,
+                  session)
 from servers import PATIENCE, PROGRAM
 
 
@@ -111,7 +112,7 @@ def test_changes_that_were_compacted_away_are_not_missed():
 
 
 def test_a_holder_does_not_wait_on_a_replica_that_is_stuck_but_has_a_leader():
-    gateway, other = start(2, METRICS, QUIET)
+    gateway, other = start(2, METRICS, QUIET, *fixed_rights())
     holder = session(gateway)
     put(gateway, f"a?acquire={holder}")
     waiting = blocked(gateway, "/v1/kv/a?consistent")

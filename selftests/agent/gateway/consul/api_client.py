@@ -481,7 +481,7 @@ def test_a_member_commits_only_records_of_that_node():
 
 
 def test_a_lease_may_end_while_a_long_commit_pauses():
-    member, = members(1, keys.QUIET)
+    member, = members(1, keys.QUIET, *keys.fixed_rights())
     body = {"Client": "127.0.0.1", "Datacenter": "dc1", "Domain": "consul", "Changes": {}}
     path, alive = "/v1/paxos/commit/host", {"alive/host": {"TTL": 3_600_000}}
 

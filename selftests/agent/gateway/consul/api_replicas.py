@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """What clients see on a host that lags, stalls, is cut off or loses answers."""
 import base64
+import time
 from functools import partial
 
 import dns.message
@@ -9,13 +10,13 @@ import dns.query
 
 from cases import equal, main, start, together
 from catalog import register
-from keys import QUIET, background, get, op, put, session
+from keys import QUIET, background, fixed_rights, get, op, put, session
 from servers import PATIENCE
 
 
-def behind(order):
+def behind(order, *lines):
     """A gateway that still has a = old, and the one that wrote a = new."""
-    gateway, other = start(2, QUIET)
+    gateway, other = start(2, QUIET, *lines)
     put(gateway, "a", "old")
     gateway.fault(order)
     put(other, "a", "new")
@@ -28,7 +29,7 @@ def txn_value(gateway, verb, query=""):
 
 
 def test_a_key_read_catches_up():
-    gateway, other = behind("lag")
+    gateway, other = behind("lag", *fixed_rights())
     for target in "a", "a?consistent", "a?recurse":
         put(other, "a", target)
         equal(get(gateway, target)["Value"], target.encode())
@@ -37,14 +38,14 @@ def test_a_key_read_catches_up():
 
 
 def test_a_transaction_read_catches_up():
-    gateway, other = behind("lag")
+    gateway, other = behind("lag", *fixed_rights())
     for verb in "get", "get-tree":
         put(other, "a", verb)
         equal(txn_value(gateway, verb), verb.encode())
 
 
 def test_catalog_and_session_reads_catch_up():
-    gateway, other = behind("lag")
+    gateway, other = behind("lag", *fixed_rights())
     for name in "catalog", "health":
         register(other, "far", Service={"Service": name})
         equal(len(gateway.ok("GET", f"/v1/{name}/service/{name}")), 1)
@@ -52,7 +53,7 @@ def test_catalog_and_session_reads_catch_up():
 
 
 def test_a_write_is_judged_by_the_latest_state():
-    gateway, other = behind("lag")
+    gateway, other = behind("lag", *fixed_rights())
     # This must not count as a put that changes nothing.
     assert put(gateway, "a", "old")
     equal(get(other, "a")["Value"], b"old")
@@ -77,7 +78,10 @@ def test_stale_reads_need_no_quorum_and_wake_when_it_returns():
     gateway, other = behind("cut")
     register(other, "far", Service={"Service": "web"})
     equal(gateway.ok("GET", "/v1/catalog/service/web?stale"), [])
+    # Until its rights are too old for other requests.
+    time.sleep(0.5)
     equal(txn_value(gateway, "get", "?stale"), b"old")
+    equal(gateway.request("PUT", "/v1/txn?stale", [op("set", "a")]).status, 500)
     stale = gateway.request("GET", "/v1/kv/a?raw&stale")
     equal(stale.body, b"old")
     blocked = background(gateway, "GET", f"/v1/kv/a?raw&stale&index={stale.index}")
@@ -87,7 +91,7 @@ def test_stale_reads_need_no_quorum_and_wake_when_it_returns():
 
 def test_a_long_outage_is_an_error_that_says_if_the_outcome_is_unknown():
     """All at once, since each request waits for its time-out."""
-    cut, stalled, deaf = start(3, QUIET)
+    cut, stalled, deaf = start(3, QUIET, *fixed_rights())
     cut.fault("cut")
     stalled.fault("stall")
     deaf.fault("unanswered txn 100")

@@ -7,7 +7,7 @@ import socket
 import subprocess
 
 from cases import cleanup, equal, main, start, until
-from keys import QUIET, get, op, overtaken, put, run_all, session
+from keys import QUIET, fixed_rights, get, op, overtaken, put, run_all, session
 from servers import PATIENCE, exchange
 
 
@@ -84,7 +84,7 @@ def test_a_session_that_expired_without_any_gateway_ends():
 
 
 def test_a_session_is_destroyed_even_if_the_client_does_not_wait():
-    gateway, = start()
+    gateway, = start(1, *fixed_rights())
     holder, client = session(gateway), gateway.connect()
     gateway.fault("held barrier 100")
     client.request("PUT", f"/v1/session/destroy/{holder}")

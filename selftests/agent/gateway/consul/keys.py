@@ -6,6 +6,7 @@ import http.client
 import json
 import re
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from cases import cleanup, until
 from servers import exchange
@@ -13,6 +14,13 @@ from servers import exchange
 METRICS = "MetricsListen = 127.0.0.1:{spare_port}"
 # No renewal of a node's lease adds a revision during the test.
 QUIET = "NodeTimeout = 3600s"
+
+
+def fixed_rights():
+    """Settings under which no request first confirms its rights, which takes a barrier at times."""
+    Path("token").write_text("0123456789abcdef")
+    return ("ACLDefaultPolicy = deny", f"TokenFile = {Path.cwd()}/token",
+            f"DefaultTokenFile = {Path.cwd()}/token")
 
 
 def put(gateway, target, value=""):
