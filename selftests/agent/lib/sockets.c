@@ -15,7 +15,7 @@ typeof(mnl_socket_get_fd) __wrap_mnl_socket_get_fd;
 typeof(mnl_socket_sendto) __wrap_mnl_socket_sendto;
 typeof(mnl_socket_close) __wrap_mnl_socket_close;
 typeof(setsockopt) __wrap_setsockopt;
-typeof(getsockopt) __wrap_getsockopt;
+typeof(getsockopt) __wrap_getsockopt, __real_getsockopt;
 typeof(sendmsg) __wrap_sendmsg;
 typeof(recv) __wrap_recv, __real_recv;
 
@@ -107,6 +107,8 @@ int __wrap_setsockopt(int fd, int level, int name, const void *value, socklen_t 
 
 int __wrap_getsockopt(int fd, int level, int name, void *value, socklen_t *length)
 {
+	if (name == SO_PEERCRED)
+		return __real_getsockopt(fd, level, name, value, length);
 	assert_int_equal(name, SO_RCVBUF);
 	*(int *)value = sockets[fd]->port.size;
 	return 0;
