@@ -157,7 +157,8 @@ void access_field(struct http1 *http1, struct bytes name, struct bytes value)
 		free(http1->token);
 		if (asprintf(&http1->token, BEARER "%.*s", (int)value.length, value.at) < 0)
 			http1->token = NULL;
-	} else if (is_field(name, "Host") && !options.allow_anonymous && !connection->tls &&
+	} else if (is_field(name, "Host") && !consul->settings.allow_anonymous &&
+		   !connection->tls &&
 		   !connection->monitor && is_public_name(value)) {
 		http1->named = true;
 		http1->page |= !(mode_now() & MODE_DENY);

@@ -244,12 +244,6 @@ static const char *set_script_checks(struct settings *settings, const char *valu
 	return settings_flag(&options.script_checks, value);
 }
 
-static const char *set_allow_anonymous(struct settings *settings, const char *value)
-{
-	(void)settings;
-	return settings_flag(&options.allow_anonymous, value);
-}
-
 static const char *set_only_passing(struct settings *settings, const char *value)
 {
 	(void)settings;
@@ -279,7 +273,7 @@ const struct config_key options_keys[] = {
 	{ "AgentTokenFile", CONFIG_PATH | CONFIG_SECRET, set_agent_token },
 	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
 	{ "AllowPlaintext", 0, settings_allow_plaintext },
-	{ "AllowAnonymous", 0, set_allow_anonymous },
+	{ "AllowAnonymous", 0, settings_allow_anonymous },
 	{ "AllowSnapshot", 0, settings_snapshot },
 	{ "TokenFile", CONFIG_PATH | CONFIG_SECRET, set_write_tokens },
 	{ "ReadOnlyTokenFile", CONFIG_PATH | CONFIG_SECRET, set_read_tokens },
@@ -316,17 +310,6 @@ const struct config_key options_keys[] = {
 _Static_assert(sizeof(options_keys) == OPTIONS_KEYS * sizeof(*options_keys), "OPTIONS_KEYS");
 _Static_assert(OPTIONS_KEYS <= CONFIG_KEYS, "raise CONFIG_KEYS");
 
-static bool is_open(const struct settings *settings)
-{
-	unsigned int i;
-
-	for (i = 0; !settings->tokens && i < settings->n_listen; i++)
-		if (place_is_public(settings->listen[i]) &&
-		    !(place_is_tls(settings->listen[i]) && settings->client_ca[0]))
-			return true;
-	return false;
-}
-
 /* A setting that only members act on, or NULL. */
 static const char *member_setting(const struct settings *settings)
 {
@@ -360,7 +343,7 @@ static const char *check_role(const struct settings *settings)
 		return wrong;
 	}
 	for (i = 0; i < settings->n_listen; i++)
-		if (place_is_public(settings->listen[i]) && !options.allow_anonymous)
+		if (place_is_public(settings->listen[i]) && !settings->allow_anonymous)
 			return "Listen lets other hosts act with this client's certificate and default token: use loopback, or set AllowAnonymous = yes";
 	return servers_check(settings);
 }
@@ -381,9 +364,7 @@ const char *options_complete(struct settings *settings)
 		set_dns_listen(settings, "127.0.0.1");
 	if (options.acl == MODE_ACL && access_has_files())
 		return "ACLDefaultPolicy = allow contradicts the token files: use deny, with which they keep their meaning";
-	if (options.allow_anonymous && settings->tokens && !options.acl)
+	if (settings->allow_anonymous && settings->tokens && !options.acl)
 		return "AllowAnonymous contradicts the token files: with them, every client needs a token";
-	if (!options.allow_anonymous && is_open(settings))
-		return "Listen " OPTIONS_OPEN;
 	return agent_configure();
 }

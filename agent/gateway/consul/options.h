@@ -51,7 +51,6 @@ struct options {
 	enum mode acl;
 	uid_t starter;
 	char *default_token, *agent_token;
-	bool allow_anonymous;
 	bool script_checks;
 	bool only_passing;
 };
@@ -61,8 +60,6 @@ struct options {
 
 #define OPTIONS_DATACENTER "dc1"
 #define OPTIONS_SERVICES "/etc/paxos/consul.d"
-#define OPTIONS_OPEN \
-	"lets anyone on other hosts change all keys and services: set TokenFile, or ClientCA with https://, or AllowAnonymous = yes"
 #define OPTIONS_KEYS	 40
 
 extern const struct config_key options_keys[];

@@ -405,7 +405,6 @@ static void warn_if_open(const struct gateway *gateway)
 		    (tls && settings->tokens) ||
 		    getsockname(sd_event_source_get_io_fd(listener->source), &place.any, &length))
 			continue;
-		wire->exposed = true;
 		say_warning("%s %s: %s", address_name(&place.ip, name),
 			    tls ? "has TLS but no ClientCA" : "has no TLS", dialect.exposed);
 	}

@@ -95,7 +95,6 @@ struct wire_counters {
  * @tls_files: for new TLS connections, or NULL
  * @listeners: @n_listeners sockets; those for clients are @given by systemd or not
  * @audience: the widest of those for clients
- * @exposed: other hosts can connect, and there was a warning of that
  * @waiting: bytes of answers that clients have not read yet
  * @calls: under way
  * @need_leader: how many of them end when this host has lost the group
@@ -127,7 +126,6 @@ struct wire {
 	unsigned int n_listeners;
 	enum wire_audience audience;
 	bool given;
-	bool exposed;
 	size_t waiting;
 	unsigned int calls;
 	unsigned int need_leader;

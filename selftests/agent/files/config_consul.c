@@ -50,7 +50,7 @@ static int consul_read(void)
 	REQUIRE(options.min_session_ttl >= 100 && options.min_session_ttl <= 3600000);
 	REQUIRE(settings.tokens == (n_tokens || options.acl == MODE_DENY) && n_tokens <= 256);
 	for (unsigned int i = 0; i < settings.n_listen; i++)
-		REQUIRE(!place_is_public(settings.listen[i]) || options.allow_anonymous ||
+		REQUIRE(!place_is_public(settings.listen[i]) || settings.allow_anonymous ||
 			n_tokens || options.acl == MODE_DENY ||
 			(place_is_tls(settings.listen[i]) && *settings.client_ca));
 	settings_free(&settings);
