@@ -128,6 +128,18 @@ plant_in_etcd() {
 	also_secret "$(field token "$(<"$work/answer")")"
 }
 
+secrets_are_in_urls() {
+	local url="http://app:$MARK-login@127.0.0.1:9107/metrics?token=$MARK-query"
+	succeeds 2 8500 PUT /v1/agent/service/register \
+		"{\"Name\": \"url\", \"Check\": {\"HTTP\": \"$url\", \"Interval\": \"10s\"}}"
+	until_true has_checked url
+	planted login on 1 paxosctl kv get --prefix open/
+	unit registered 1 paxosctl service register registered "$url"
+	until_true planted query on 1 paxosctl service list registered
+	until_true lists registered
+}
+lists() { [[ $(on 2 http 8500 GET /v1/catalog/services) == *"\"$1\""* ]]; }
+
 secrets_are_in_a_fence_command() {
 	script fence cat
 	configure dlm.conf "FenceCommand = $work/fence" "FenceOption = password=$MARK-option" \

@@ -169,7 +169,8 @@ no_gateway_shows_one_without_a_login() {
 			word $path
 		done
 		for path in agent/{self,checks,services,service/app,metrics,health/service/name/app} \
-			catalog/{services,service/app} health/{state/any,service/app,checks/app}; do
+			catalog/{services,service/{app,url,registered}} \
+			health/{state/any,service/{app,url,registered},checks/app}; do
 			on 2 http 8500 GET "/v1/$path"
 		done
 	} >"$SEEN/gateways"
@@ -221,6 +222,7 @@ run_tests \
 	secrets_are_in_the_store \
 	secrets_are_in_commands_under_a_lock \
 	secrets_are_in_the_gateways \
+	secrets_are_in_urls \
 	secrets_are_in_a_fence_command \
 	secrets_are_in_a_check \
 	secrets_are_in_lines_with_mistakes \
