@@ -109,6 +109,16 @@ def test_leases_and_compactions_see_the_latest_state():
     gateway.ok("kv/compaction", revision=other.put(b"newer"))
 
 
+def test_auth_enable_binds_a_host_that_lags():
+    gateway, other = start(2)
+    other.ok("auth/user/add", name="root", options={"no_password": True})
+    other.ok("auth/user/grant", user="root", role="root")
+    gateway.ok("auth/status")
+    gateway.fault("lag")
+    other.ok("auth/enable")
+    assert b"user name is empty" in gateway.ask("kv/put", key=b"a").read()
+
+
 def test_a_host_that_is_cut_off_serves_stale_reads_and_is_not_ready():
     gateway, other = behind("cut")
     equal(gateway.get(serializable=True), b"old")
@@ -156,6 +166,8 @@ def test_a_long_outage_is_unavailable_and_repeats_no_write():
     """All at once, since each request waits for its time-out."""
     cut, stalled, deaf = start(3)
     cut.fault("cut")
+    # Or its put would wait to hear that authentication is still off, and never be sent.
+    stalled.ok("auth/status")
     stalled.fault("stall")
     deaf.fault("unanswered txn 100")
     calls = ((cut, "range", b"a"), (cut, "put", b"cut"), (stalled, "range", b"a"),

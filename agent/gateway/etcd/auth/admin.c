@@ -19,6 +19,8 @@
  */
 
 #define TRIES_MAX 100
+/* Until no gateway believes that authentication is off, even with clocks 10 % fast and slow. */
+#define ENABLE_US (AUTH_TRUST_US * 5 / 4)
 
 /**
  * struct admin - a call of Auth other than Authenticate; lives in the call's arena
@@ -36,12 +38,15 @@ struct admin {
 /**
  * struct committer - this gateway's changes
  * @current: the one that is being committed, or NULL
+ * @enables: it turns authentication on, so its answer waits for @timer
  * @queue: the others, oldest first; @last: where the next one goes
  */
 static struct committer {
 	struct store_call ask;
 	struct auth_wait wait;
 	struct admin *current, *queue, **last;
+	bool enables;
+	sd_event_source *timer;
 } committer = { .last = &committer.queue };
 
 static void admin_reply(struct call *call, struct auth_response *response)
@@ -65,13 +70,32 @@ static void commit_release(void)
 	committer.last = &committer.queue;
 }
 
-/* The change is made, even if this round has failed. */
+static void commit_end(void)
+{
+	committer.timer = sd_event_source_disable_unref(committer.timer);
+	admin_reply(committer.current->call, &(struct auth_response){ 0 });
+	commit_release();
+}
+
+static int commit_waited(sd_event_source *source, uint64_t now, void *context)
+{
+	(void)source;
+	(void)now;
+	(void)context;
+	commit_end();
+	return 0;
+}
+
+/* The change is made, even if this round or the timer has failed. */
 static void commit_seen(struct auth_wait *wait, const struct paxos_result *failure)
 {
 	(void)wait;
 	(void)failure;
-	admin_reply(committer.current->call, &(struct auth_response){ 0 });
-	commit_release();
+	if (!committer.enables ||
+	    sd_event_add_time(call_gateway(committer.current->call)->event, &committer.timer,
+			      CLOCK_MONOTONIC, gateway_now() + ENABLE_US, 1, commit_waited,
+			      NULL) < 0)
+		commit_end();
 }
 
 static void commit_take(struct store_call *ask, const struct paxos_result *answer)
@@ -132,6 +156,7 @@ static enum auth_error commit_start(struct admin *admin, struct auth_edit *edit)
 	items[n++] = commit_put(state, &edit->state, &tails[1]);
 	if (!tails[0].failed && !tails[1].failed) {
 		committer.current = admin;
+		committer.enables = edit->state.enabled && !auth_enabled();
 		store_ask(edit->gateway->store, &committer.ask, &(struct paxos_request){
 			.op = PAXOS_OP_TXN, .space = auth_sync_space(),
 			.items = items, .n_items = n,

@@ -134,6 +134,17 @@ static enum auth_error ticket_identify(struct ticket *ticket, struct auth_caller
 	return AUTH_OK;
 }
 
+/* Might the cache miss a change that was acknowledged before the first request arrived? */
+static bool ticket_needs_round(const struct ticket *ticket, unsigned int flags)
+{
+	if (!auth_sync_valid() || flags & AUTH_FRESH)
+		return true;
+	if (flags & AUTH_LOCAL)
+		return false;
+	/* A watch is judged again when this host applies auth enable. */
+	return auth_enabled() || (!ticket_watches(ticket) && !auth_sync_recent());
+}
+
 /* Return: false if the first request has to wait; else the verdict is in @error. */
 static bool ticket_decide(struct ticket *ticket, enum auth_error *error)
 {
@@ -149,8 +160,7 @@ static bool ticket_decide(struct ticket *ticket, enum auth_error *error)
 	if (!auth_sync_valid() && auth_sync_reached(held->round))
 		held->round = auth_sync_next();
 	fresh = auth_sync_reached(held->round);
-	if (!fresh && (!auth_sync_valid() || flags & AUTH_FRESH ||
-		       (auth_enabled() && !(flags & AUTH_LOCAL))))
+	if (!fresh && ticket_needs_round(ticket, flags))
 		goto wait;
 	if (flags & AUTH_OPEN)
 		return true;
@@ -309,12 +319,13 @@ static void gate_take(struct call *call, const void *request)
 	const struct method *method = call_method_of(call);
 	const bool off = auth_sync_valid() && !auth_enabled() && !call_unguarded(call) &&
 			 !(rule_by_method[method - methods]->flags & AUTH_FRESH);
+	const bool passes = off && auth_sync_recent();
 	struct ticket *ticket = *call_ticket(call);
 	struct held *held;
 
 	if (off)
 		call_vouch(call);
-	if (off && !method->gone) {
+	if (passes && !method->gone) {
 		call_pass(call, request);
 		return;
 	}
@@ -324,7 +335,7 @@ static void gate_take(struct call *call, const void *request)
 	if (!method->many_requests) {
 		ticket->only.request = request;
 		ticket_queue(ticket, &ticket->only);
-	} else if (off && !ticket->first) {
+	} else if (passes && !ticket->first) {
 		ticket->passed = true;
 		ticket->granted = true;
 		call_pass(call, request);

@@ -14,6 +14,7 @@
  * @watch: in flight while the cache is @valid; continues at @next and @sub
  * @read: the read of the current round; @reload: of all keys, if it led to that
  * @started, @reached: rounds; @running: the one that started last has not ended
+ * @began: when that one started; @trusted: until when the last that succeeded counts
  * @floor: the cached state's revision when that round started
  * @target: the round has seen a state of this revision and waits for @watch; or 0
  * @waits: the head of a ring, oldest first
@@ -28,7 +29,7 @@ static struct follower {
 	uint64_t next;
 	uint32_t sub;
 	bool valid, running, damaged;
-	uint64_t started, reached, floor, target;
+	uint64_t started, reached, began, trusted, floor, target;
 	struct auth_wait waits;
 	sd_event_source *retry;
 } follower;
@@ -45,6 +46,15 @@ struct paxos_bytes auth_sync_space(void)
 bool auth_sync_valid(void)
 {
 	return follower.valid;
+}
+
+bool auth_sync_recent(void)
+{
+	const uint64_t now = gateway_now();
+
+	if (now + AUTH_TRUST_US / 2 > follower.trusted)
+		round_start();
+	return now < follower.trusted;
 }
 
 uint64_t auth_sync_next(void)
@@ -103,10 +113,12 @@ static void round_end(const struct paxos_result *failure)
 	struct auth_wait *waits = &follower.waits, *wait, last;
 
 	follower.target = 0;
-	if (!failure)
+	if (!failure) {
 		follower.reached = follower.started;
-	else if (!follower.valid)
+		follower.trusted = follower.began + AUTH_TRUST_US;
+	} else if (!follower.valid) {
 		retry_later();
+	}
 	/* A callback may add or remove any wait. */
 	ring_insert(&last, waits);
 	while ((wait = waits->next) != &last) {
@@ -240,6 +252,7 @@ static void round_start(void)
 		return;
 	follower.running = true;
 	follower.started++;
+	follower.began = gateway_now();
 	round_read();
 }
 

@@ -14,6 +14,8 @@
 #include "gateway/store/store.h"
 
 #define AUTH_SPACE_SIZE (SETTINGS_TEXT + 32)
+/* How long after the start of a round a gateway may believe that authentication is off. */
+#define AUTH_TRUST_US	1000000
 
 /* @done: @failure is NULL if the round succeeded. */
 struct auth_wait {
@@ -39,6 +41,8 @@ static inline const char *auth_space(char space[AUTH_SPACE_SIZE], const char *pr
 
 /* The cache was confirmed by a quorum, and has followed the store since. */
 bool auth_sync_valid(void);
+/* A round confirmed it within AUTH_TRUST_US. Starts the next in time for a busy gateway. */
+bool auth_sync_recent(void);
 /* The first round that will see every change made so far. */
 uint64_t auth_sync_next(void);
 bool auth_sync_reached(uint64_t round);

@@ -11,7 +11,7 @@ ETCD_AUTH := $(addprefix agent/gateway/etcd/auth/,cache errors gate lease_keys m
 $(ETCD_AUTH_TESTS): $(B)/%: $(call safe,% agent/gateway/etcd/auth/ranges)
 	$(call link_safe,-lcmocka -lsodium -lsystemd -lpthread $(call wrap,$(ETCD_WRAPS)))
 $(B)/selftests/agent/gateway/etcd_auth/test_gate: $(call safe,$(ETCD_AUTH))
-$(B)/selftests/agent/gateway/etcd_auth/test_gate: ETCD_WRAPS = auth_ranges_cover
+$(B)/selftests/agent/gateway/etcd_auth/test_gate: ETCD_WRAPS = auth_ranges_cover clock_gettime
 $(B)/selftests/agent/gateway/etcd_auth/test_worker: $(call safe,agent/gateway/worker)
 
 UNIT_TESTS += $(ETCD_AUTH_TESTS)

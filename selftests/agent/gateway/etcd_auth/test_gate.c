@@ -40,6 +40,17 @@ bool __wrap_auth_ranges_cover(const struct auth_ranges *set, struct bytes key, s
 	return __real_auth_ranges_cover(set, key, end);
 }
 
+static uint64_t clock_us;
+
+__typeof__(clock_gettime) __wrap_clock_gettime;
+
+int __wrap_clock_gettime(clockid_t clock, struct timespec *now)
+{
+	(void)clock;
+	*now = (struct timespec){ clock_us / 1000000, clock_us % 1000000 * 1000 };
+	return 0;
+}
+
 static struct bytes b(const char *text)
 {
 	return from_store(paxos_string(text));
@@ -301,6 +312,45 @@ static void test_disabled_asks_nothing(void **state)
 	change(11, "b");
 	answer_watch();
 	get("a");
+	answer_reads();
+	heard("denied;");
+}
+
+static void test_disabled_is_confirmed_while_calls_pass(void **state)
+{
+	(void)state;
+	started(NULL);
+	for (int i = 0; i < 3; i++) {
+		clock_us += AUTH_TRUST_US - 1;
+		get("a");
+		heard("a;");
+		answer_read();
+	}
+}
+
+static void test_disabled_is_not_believed_for_long(void **state)
+{
+	struct call *watcher;
+
+	(void)state;
+	started(NULL);
+	clock_us += AUTH_TRUST_US / 2 + 1;
+	get("a");
+	heard("a;");
+	/* That round has read the state early, and its answer comes late. */
+	clock_us += AUTH_TRUST_US;
+	answer_read();
+	change(11, "b");
+	get("a");
+	answer_reads();
+	heard("");
+	/* These see only what was written while authentication was off. */
+	ask(RANGE, "c", true);
+	watcher = begin(WATCH);
+	create(watcher, 'd');
+	heard("c;d;");
+	call_gone(watcher);
+	answer_watch();
 	answer_reads();
 	heard("denied;");
 }
@@ -595,6 +645,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_nothing_passes_before_the_first_read),
 		cmocka_unit_test(test_disabled_asks_nothing),
+		cmocka_unit_test(test_disabled_is_confirmed_while_calls_pass),
+		cmocka_unit_test(test_disabled_is_not_believed_for_long),
 		cmocka_unit_test(test_a_lagging_watch_admits_nothing_old),
 		cmocka_unit_test(test_calls_share_the_next_round),
 		cmocka_unit_test(test_serializable_reads_need_no_quorum),
