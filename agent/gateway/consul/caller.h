@@ -8,9 +8,9 @@
 
 /*
  * CALLER_ROOT: root, or the user who started the gateway. CALLER_GATEWAY: the user that it runs as.
- * CALLER_USER: any other, or the caller has left. CALLER_REMOTE: not in this network namespace.
+ * CALLER_OTHER: anyone else, here or on another host, or the kernel does not say.
  */
-enum caller { CALLER_ROOT, CALLER_GATEWAY, CALLER_USER, CALLER_REMOTE };
+enum caller { CALLER_ROOT, CALLER_GATEWAY, CALLER_OTHER };
 
 enum caller caller_of(const struct request *request);
 

@@ -286,7 +286,7 @@ void fleet_commit(struct request *request)
 	fleet_check_request(request, &fault);
 	/* The answer may have the URLs and headers of the node's checks. */
 	if (!(mode_now() & MODE_TOKENS) && !access_is_certified(request) &&
-	    caller_of(request) == CALLER_USER)
+	    !consul->settings.allow_anonymous && caller_of(request) == CALLER_OTHER)
 		fault_set(&fault, 403, FLEET_DENIED);
 	if (fault.code)
 		reply_fault(request, &fault);

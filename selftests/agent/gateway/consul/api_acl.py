@@ -398,9 +398,10 @@ def test_users_cannot_fetch_the_checks_of_a_client():
     host = client([gateway])
     host.ok("PUT", "/v1/agent/check/register", {
         "Name": "c", "HTTP": f"http://me:secret@{gateway.address}/", "Interval": "1h"})
-    for each in gateway, host:
+    # The kernel does not say who owns a socket that is bound to a device.
+    for each, *options in [gateway], [host], [gateway, "--interface", "lo"]:
         answer = put_as_nobody(each, f"paxos/commit/{host.node}", {
-            "Client": "127.0.0.1", "Datacenter": "dc1", "Domain": "consul", "Changes": {}})
+            "Client": "127.0.0.1", "Datacenter": "dc1", "Domain": "consul", "Changes": {}}, *options)
         assert answer.endswith(" 403") and "secret" not in answer, answer
 
 

@@ -17,11 +17,11 @@ def put(gateway: Gateway, path: str, **body: object) -> None:
     gateway.ok("PUT", f"/v1/agent/{path}", body or None)
 
 
-def put_as_nobody(gateway: Gateway, path: str, body: object) -> str:
+def put_as_nobody(gateway: Gateway, path: str, body: object, *options: str) -> str:
     """The answer and its status. Only root can call this."""
     return subprocess.check_output(
         ["curl", "-qs", "--noproxy", "*", "-XPUT", "-w", " %{http_code}", "-d", json.dumps(body),
-         f"{gateway.address}/v1/{path}"], user=65534, text=True)
+         *options, f"{gateway.address}/v1/{path}"], user=65534, text=True)
 
 
 def stored(gateway: Gateway, field: str = "Status") -> dict[str, Any]:
