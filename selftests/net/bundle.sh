@@ -50,7 +50,7 @@ it_has_what_a_maintainer_asks_for() {
 	mock journalctl 'echo "paxos-dlm[7]: FenceCommand: login with hunter2"
 		echo "paxosd[6]: warning: service a is failing on host 1 (a): the check fails: hunter2"
 		echo "paxos-consul[8]: /etc/paxos/consul.conf:3: NodeMeta = hunter2"'
-	mock systemctl 'echo paxosd@one.service'
+	mock systemctl 'printf "%s\n" "$@"'
 	touch "$TAR"
 	bundle -t 60s
 	[ "$(stat -c %a "$TAR")" = 600 ]
@@ -70,6 +70,14 @@ it_has_what_a_maintainer_asks_for() {
 
 and_no_secret() {
 	not grep -aF -e hunter2 -e "$(config_of 1 Key)" "$TAR"
+}
+
+it_asks_for_every_unit() {
+	local asked unit
+	asked=$(tar -xOf "$TAR" paxos-bundle/units.txt | grep ^paxos | sed 's/\*/.*/')
+	for unit in "$top"/agent/{,gateway/}*/*.{service,socket,timer}; do
+		[ ! -e "$unit" ] || grep -xe "$asked" <<<"${unit##*/}" >&2
+	done
 }
 
 a_part_that_hangs_is_left_behind() {
@@ -99,5 +107,6 @@ it_needs_neither_agent_nor_modules() {
 run_tests \
 	it_has_what_a_maintainer_asks_for \
 	and_no_secret \
+	it_asks_for_every_unit \
 	a_part_that_hangs_is_left_behind \
 	it_needs_neither_agent_nor_modules
