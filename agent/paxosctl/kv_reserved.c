@@ -235,7 +235,7 @@ static int check_many(struct store *store, const struct operation *operation)
 	int result;
 
 	if (!*operation->key && (!range || !*operation->end))
-		return wrong(store->arguments, "an empty %s matches every key, also those of locks and queues: is a variable unset? --reserved deletes them all",
+		return wrong(store->arguments, "an empty %s matches every key, also those of locks and queues: is a variable unset? If not, add --reserved",
 			     range ? "start and end" : "prefix");
 	result = claims_read(store, true);
 	survey.owner = place_around(store, operation->key);
