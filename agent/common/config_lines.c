@@ -302,23 +302,31 @@ static bool may_belong(const char *value, bool quoted, const char *comment, unsi
 	if ((how & CONFIG_COMMAND && *comment == ';') || (!quoted && ends_in_quotes(value, comment)))
 		return true;
 	if (strchr(" \t", comment[-1]))
-		return false;
+		return how & CONFIG_COMMAND && comment[-2] == '\\';
 	/* The next item of a list, a number, a path, or another setting. */
 	return (!quoted && (how & (CONFIG_REPEATED | CONFIG_PATH)) == CONFIG_REPEATED) ||
-	       isdigit((unsigned char)comment[1]) || strpbrk(comment, quoted ? "/=\"'" : "/=");
+	       isdigit((unsigned char)comment[1]) || (comment[-1] == '/' && comment[1] != ' ') ||
+	       strpbrk(comment, quoted ? "/=\"'" : "/=");
 }
 
 static int check_comment(struct config_lines *file, const char *value, unsigned int how)
 {
 	const char *rest = file->lines[file->line] + (strchr(value, '\0') - file->copy);
 	const char *comment = strpbrk(rest, "#;"), *const *quotes = quotes_of(value);
+	const char *end;
 
 	if (comment && may_belong(value, file->quoted, comment, how))
 		return config_fault(file, file->line,
 				    "it is unclear whether %c begins a comment: put quotes around the whole value, or a space and # before a comment",
 				    *comment);
-	if (quotes && !file->quoted && !strstr(value + strlen(quotes[0]), quotes[1]))
+	if (!quotes || file->quoted)
+		return 0;
+	end = strstr(value + strlen(quotes[0]), quotes[1]);
+	if (!end)
 		return config_fault(file, file->line, "the quote is not closed");
+	if (strchr(" \t=\\", end[-1]))
+		return config_fault(file, file->line,
+				    "quotes cannot be nested or escaped: use ' around a value with \", and the other way round");
 	return 0;
 }
 

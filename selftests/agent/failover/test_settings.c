@@ -88,6 +88,8 @@ static void no_line_is_cut_short(void **state)
 		"Check = /bin/true; test -e /missing", "Check = /bin/true ; false",
 		"Check = \"/bin/true\" ; false", "Check = grep -q 'a #b' /c",
 		"Check = \"grep -q \"#\" c\"", "Check = \"true",
+		"Check = \"echo \"ok\"; false\"", "Check = \"echo \\\"ok\\\" && false\"",
+		"Check = /bin/echo a\\ #b && false",
 		"Volume = data /dev/disk/by-label/disk#2", "Volume = data /dev/disk#",
 		"Unit = db; web", "Address = 192.0.2.1/24; 192.0.2.2/24", "Lease = 2s; Tolerance = 3s",
 	};
@@ -95,6 +97,7 @@ static void no_line_is_cut_short(void **state)
 		{ "Check = true; test $# = 0 # why; not", "true; test $# = 0" },
 		{ "Check = /bin/echo 'a' \"it's\" #it's so", "/bin/echo 'a' \"it's\"" },
 		{ "Check = '/bin/true; false' # it's so", "/bin/true; false" },
+		{ "Check = \"/my check\" \"a\"", "\"/my check\" \"a\"" },
 		{ "Unit = db ; web", "db.service" },
 	};
 	char text[256];

@@ -229,7 +229,7 @@ static void test_no_line_is_cut_short(void **state)
 {
 	static const char *const lines[] = {
 		"Prefix = a/#b/", "Listen = /run/a#b.sock", "Listen = 127.0.0.1:1; localhost",
-		"Listen = 127.0.0.1#2380", "Quota = 1G; AllowSnapshot = no",
+		"Listen = 127.0.0.1#2380", "Quota = 1G; AllowSnapshot = no", "Prefix = a/#b",
 	};
 	struct settings settings;
 
