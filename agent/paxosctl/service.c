@@ -255,8 +255,8 @@ int run_service_register(const struct arguments *arguments)
 	const char *id = argument(arguments, "id");
 	char *const address = arguments->operands[1];
 	struct service service = {
-		/* A URL may have a password or a token. */
-		.address = strpbrk(address, "@?") ? argument_hide(address) : address,
+		/* A URL or a connection string may have a password or a token. */
+		.address = strpbrk(address, "@?=") ? argument_hide(address) : address,
 		.check = arguments->n_operands > 2 ? arguments->operands + 2 :
 						     NULL,
 		.ttl = TTL_MS,

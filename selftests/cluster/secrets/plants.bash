@@ -135,6 +135,8 @@ secrets_are_in_urls() {
 	until_true has_checked url
 	planted login on 1 paxosctl kv get --prefix open/
 	unit registered 1 paxosctl service register registered "$url"
+	unit pairs 1 paxosctl service register pairs "host=db password=${url##*=}"
+	until_true planted query on 1 paxosctl service list pairs
 	until_true planted query on 1 paxosctl service list registered
 	until_true lists registered
 }

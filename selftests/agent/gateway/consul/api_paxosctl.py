@@ -71,7 +71,8 @@ def test_an_address_is_shown_without_its_secrets() -> None:
     lease = grant(gateway)
     addresses = {"pg://me:secret@db:83/app": "pg://db:83/app", "me:secret@db:80": "db:80",
                  "jdbc:pg://db/app?password=secret": "jdbc:pg://db/app", "[::1]:81": "[::1]:81",
-                 "sql://db;password=secret": "sql://db", "pg://me:se/c@ret@db": "pg://db",
+                 "sql://db;password=secret": "sql://db", "pg://me:sec@ret@db": "pg://db",
+                 "pg://me:se/c@ret@db": "pg://", "https://db/@scope/package": "https://",
                  "pg://me:secret?@db": "pg://", "host=db password=secret": "",
                  '{"key":"secret","url":"http://a"}': "", "/run/socket": "/run/socket"}
     for number, address in enumerate(addresses):
