@@ -80,11 +80,11 @@ void rule_apply(struct client *client, struct bytes key)
 
 	if (bytes_are(key, RULE_LISTEN)) {
 		if (gateway->settings.default_listen && !gateway->wire->given)
-			rule_refuse(client, "another gateway serves only clients with certificates: set Listen here, too");
+			rule_refuse(client, "the stored rules ask for client certificates: set Listen and ClientCA here, or see SHARED RULES in zookeeper.conf(5)");
 	} else if (!bytes_are(key, RULE_SASL)) {
 		rule_refuse(client, "another gateway has an access rule that this version does not know: upgrade it");
 	} else if (!options_sasl()) {
-		rule_refuse(client, "another gateway has RequireSASL: set SASLUserFile or KerberosKeytab here, too");
+		rule_refuse(client, "the stored rules have RequireSASL: set SASLUserFile or KerberosKeytab here, or see SHARED RULES in zookeeper.conf(5)");
 	} else if (!client->session.needs_sasl) {
 		client->session.needs_sasl = true;
 		/* It may have watches. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include "common/say.h"
 #include "gate.h"
 #include "gateway/etcd/answer.h"
 #include "gateway/etcd/grpc/protobuf.h"
@@ -15,6 +16,7 @@
 
 #define HELD_MAX   (16 << 20)	/* bytes of one stream's requests that may wait */
 #define HELD_COST  512		/* of each, besides its length */
+#define QUIET_US   60000000
 
 #define TICKET(pointer, member) \
 	((struct ticket *)((char *)(pointer) - offsetof(struct ticket, member)))
@@ -83,6 +85,13 @@ static void ticket_end(struct ticket *ticket, enum grpc_status status, const cha
 
 static void ticket_refuse(struct ticket *ticket, enum auth_error error)
 {
+	static uint64_t quiet_until;
+
+	/* Clients that retry may hide this from the administrator. */
+	if (error == AUTH_UNGUARDED && gateway_now() >= quiet_until) {
+		say_warning("refusing a client: %s", auth_refusals[error].text);
+		quiet_until = gateway_now() + QUIET_US;
+	}
 	auth_count(error);
 	ticket_end(ticket, auth_refusals[error].status, auth_refusals[error].text);
 }

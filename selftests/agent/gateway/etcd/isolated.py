@@ -53,6 +53,7 @@ def all_are_refused(token=None):
 def test_other_hosts_are_served_only_while_authentication_is_on():
     gateway = start()
     all_are_refused()
+    until(lambda: gateway.log().count(f"refusing a client: {REFUSAL}") == 1)
     checked = subprocess.run([gateway.program, "--check", gateway.config], check=True,
                              capture_output=True, text=True)
     assert "its clients are refused" in checked.stderr, checked
