@@ -25,13 +25,20 @@ endif
 
 WARN := -Wall -Wextra -Werror -Wmissing-prototypes -Wstrict-prototypes -Wformat-security
 CFLAGS ?= -O2 -g
-USER_CFLAGS = $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARN) -Iuapi -Iagent \
+# $(call if_known,OPTION): the option, if the compiler has it.
+if_known = $(shell $(CC) $(1) -E -xc /dev/null >/dev/null 2>&1 && echo $(1))
+# The programs are C23, for GCC 16. Debian's packages are built by Debian's compilers, of which
+# the oldest, GCC 12, knows that standard by the name of its draft.
+C23 := $(or $(call if_known,-std=gnu23),-std=gnu2x)
+# An initialiser clears all of a union, and padding: such bytes go to disks and sockets.
+ZERO_PADDING := $(call if_known,-fzero-init-padding-bits=all)
+USER_CFLAGS = $(CFLAGS) $(C23) $(ZERO_PADDING) -D_GNU_SOURCE $(WARN) -Iuapi -Iagent \
 	-DPAXOS_VERSION='"$(VERSION)"'
-# The core outside the kernel: shim headers stand in for linux/*.h. Callbacks, and
-# cmocka's tests, need not use all that they are given; the kernel is built so, too.
+# The core outside the kernel, in the kernel's C11: shim headers stand in for linux/*.h.
+# Callbacks, and cmocka's tests, need not use all that they are given; the kernel is built so, too.
 CORE_INCLUDES := -Ikmod/shim -Ikmod
-CORE_CFLAGS = $(CFLAGS) -std=gnu11 -D_GNU_SOURCE $(WARN) -Wno-unused-parameter \
-	$(CORE_INCLUDES)
+CORE_CFLAGS = $(CFLAGS) -std=gnu11 $(ZERO_PADDING) -D_GNU_SOURCE $(WARN) \
+	-Wno-unused-parameter $(CORE_INCLUDES)
 # Most tests take longer to compile than to run: -Og halves that time, and -g1, which is
 # enough for files and lines in a report, saves another fifth. For variables in a
 # debugger: make clean, then SAFE_DEBUG=-g.

@@ -25,7 +25,7 @@ LOCAL_HDRS := enter.h genl.h recording.h family.h families.h nlfuzz.h seal.h
 TEST_FILES += consul.bash http installed.bash links.bash runbooks.awk
 TEST_FILES += $(ROOT)/agent/docs/operate.md $(ROOT)/agent/docs/upgrade.md $(ROOT)/agent/docs/security.md
 
-CFLAGS += -O2 -g -std=gnu11 -D_GNU_SOURCE -Wall -Wextra
+CFLAGS += -O2 -g -std=gnu2x -D_GNU_SOURCE -Wall -Wextra
 SEALING := $(addprefix $(OUTPUT)/,flood sealer wiretap)
 $(SEALING): CFLAGS += $(addprefix -I$(ROOT)/,kmod/shim kmod uapi agent)
 $(SEALING): LDLIBS += -lsodium

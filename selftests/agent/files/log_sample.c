@@ -70,7 +70,7 @@ void log_agent_close(void)
 static void sample_recover(struct wal *wal)
 {
 	const struct configuration first = { .epoch = 1, .voters = 7, .level = 5 };
-	struct wal_recovery recovery = { .cluster = "the next cluster", .time = htole64(1) };
+	struct wal_recovery recovery = { .cluster = "a later cluster", .time = htole64(1) };
 	struct recover_log_records records;
 	struct recover_log survivor;
 	union address address;

@@ -10,7 +10,7 @@
 #include <cmocka.h>
 #include "peer/frame.h"
 
-static const uint8_t group_key[PAXOS_KEY_SIZE] = "0123456789abcdef";
+static const uint8_t group_key[PAXOS_KEY_SIZE + 1] = "0123456789abcdef";
 static const uint8_t cluster[PAXOS_CLUSTER_SIZE] = "a cluster of 16";
 
 static const struct frame_party asker_party = {
@@ -146,7 +146,7 @@ static void test_strangers(void **state)
 
 static void test_another_key(void **state)
 {
-	uint8_t other[PAXOS_KEY_SIZE] = "0123456789abcdeX";
+	uint8_t other[PAXOS_KEY_SIZE + 1] = "0123456789abcdeX";
 	struct frame frame;
 	struct pair pair;
 	size_t size;

@@ -14,7 +14,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size);
 
-static const struct frame_keys keys = { "the fuzzer's key", "and its key for encryption" };
+static const struct frame_keys keys = { "a fuzzer's key", "and its key for encryption" };
 
 /* The first frame after the HELLOs. */
 static struct frame_way way_of(bool encrypts)

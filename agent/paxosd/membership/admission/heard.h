@@ -33,7 +33,7 @@ struct group_state;
  * @crc: CRC32C of all before it
  */
 struct heard_file {
-	__u8 magic[8];
+	__u8 magic[8] __attribute__((nonstring));
 	__u8 cluster[PAXOS_CLUSTER_SIZE];
 	__le64 lsn[PAXOS_NL_MEMBERS_MAX];
 	__le32 self;

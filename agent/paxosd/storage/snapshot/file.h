@@ -47,7 +47,7 @@
  * @member: who took it
  */
 struct snapshot_header {
-	__u8 magic[8];
+	__u8 magic[8] __attribute__((nonstring));
 	__le32 version;
 	__le32 group;
 	__u8 cluster[PAXOS_CLUSTER_SIZE];

@@ -34,7 +34,7 @@ struct summary_base {
  *	the summary to one log
  */
 struct summary_head {
-	__u8 magic[8];
+	__u8 magic[8] __attribute__((nonstring));
 	__le64 begin;
 	__le64 from;
 	__le64 last;

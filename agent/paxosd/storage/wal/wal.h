@@ -87,7 +87,7 @@ _Static_assert(WAL_SESSION > PAXOS_NL_RECORD_TRIM, "not the kernel's");
  * @crc: of all the above
  */
 struct wal_segment {
-	__u8 magic[8];
+	__u8 magic[8] __attribute__((nonstring));
 	__le32 version;
 	__le32 group;
 	__u8 cluster[PAXOS_CLUSTER_SIZE];
@@ -261,7 +261,7 @@ _Static_assert(sizeof(struct wal_recovery) == 72, "on disk");
  * the last batch there is damaged, too, it is taken for one that was torn.
  */
 struct wal_durable {
-	__u8 magic[8];
+	__u8 magic[8] __attribute__((nonstring));
 	__le64 sequence;
 	__le64 end;
 	__le64 lives;
