@@ -118,7 +118,7 @@ every_kind_of_client_completed_enough_operations() {
 watches_have_no_gaps() {
 	hurry
 	watchers "${HOSTS[0]}"
-	until_true kv "${HOSTS[1]}" put "${REGISTERS}end" end
+	until_true kv "${HOSTS[1]}" put --reserved "${REGISTERS}end" end
 	until_true every_watcher_saw end
 	stop_watchers
 	awk -f "$here/chaos/watches.awk" "$kept/history" "$kept"/watch-* |

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The fuzzer's messages on a socket that may write below "b" and read below "c", because
- * it was narrowed or by a grant. Nobody else uses the group meanwhile. So whatever that
- * socket was shown, and whatever has changed afterwards, must be within its scope.
+ * it was narrowed, by a grant, or because it was lent by one who has that grant. Nobody else
+ * uses the group meanwhile. So whatever that socket was shown, and whatever has changed
+ * afterwards, must be within its scope.
  */
 
 #include <arpa/inet.h>
@@ -168,6 +169,21 @@ static void be_capable(bool capable)
 		genl_fail("cannot change capabilities: %s", strerror(errno));
 }
 
+/* Replaces @socket with one that keeps to the grant, although its holder is capable again. */
+static void lend(struct fuzz *fuzz, struct mnl_socket **socket)
+{
+	unsigned int i = 0;
+
+	mnl_socket_close(*socket);
+	*socket = genl_open(&fuzz_ids[0]);
+	begin(fuzz, 1, PAXOS_KV_CMD_LEND);
+	must(fuzz, *socket, "");
+	while (families[1].commands[i].cmd != PAXOS_KV_CMD_LEND)
+		i++;
+	fuzz_answer(fuzz, (void *)received, 0, GROUPS, families[1].first + i);
+	be_capable(true);
+}
+
 static void take_answers(struct fuzz *fuzz, struct mnl_socket *socket)
 {
 	const struct nlmsghdr *answer;
@@ -262,6 +278,8 @@ void fuzz_scope(struct fuzz *fuzz)
 				 fuzz_draw(fuzz, PAXOS_KV_RIGHTS_ALL) & ~PAXOS_KV_RIGHT_COMPACT);
 	must(fuzz, socket, "");
 	be_capable(!granted);
+	if (granted && one_in(fuzz, 2))
+		lend(fuzz, &socket);
 	try_anything(fuzz, socket);
 	be_capable(true);
 	check_outside(fuzz, lease, planted);

@@ -109,7 +109,7 @@ static const char *name_of(const struct attribute_set *set, unsigned int type)
 static void put_hex(struct nlmsghdr *message, unsigned int type,
 		    const char *text)
 {
-	uint8_t bytes[256];
+	uint8_t bytes[PAXOS_NL_VALUE_MAX];
 	unsigned int i, byte;
 
 	for (i = 0; i < sizeof(bytes) && sscanf(text + 2 * i, "%2x", &byte) == 1;

@@ -68,7 +68,10 @@ a_group_at_feature_level_4_opens() {
 
 a_transaction_that_lacked_its_last_fragment_is_completed() {
 	local i
-	on 1 paxosctl propose -t "${PATIENCE}s" -f "$PAXOS_RUN/last-fragment"
+	# paxosctl refuses to propose an entry of the store.
+	on 1 nlsend propose group=u32:1 "timeout=u32:${PATIENCE}000" \
+		"value=hex:$(od -An -v -tx1 "$PAXOS_RUN/last-fragment" | tr -d ' \n')" |
+		grep -x ok >&2
 	for i in 1 2; do
 		kv "$i" get --raw large/late | cmp - <(seq -f %01023g 40)
 	done

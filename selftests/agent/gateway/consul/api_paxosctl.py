@@ -76,7 +76,7 @@ def test_an_address_is_shown_without_its_secrets() -> None:
                  "pg://me:secret?@db": "pg://", "host=db password=secret": "",
                  '{"key":"secret","url":"http://a"}': "", "/run/socket": "/run/socket"}
     for number, address in enumerate(addresses):
-        offer(gateway, lease, f"web/{number}", address)
+        offer(gateway, lease, f"web/{number:02}", address)
     until(lambda: len(places(gateway)) == len(addresses))
     equal([entry["ServiceMeta"]["address"] for entry in gateway.ok("GET", "/v1/catalog/service/web")],
           list(addresses.values()))
