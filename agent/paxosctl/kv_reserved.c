@@ -264,20 +264,20 @@ int check_operation(struct store *store, const struct operation *operation)
 static int check_leased(struct store *store, uint64_t id)
 {
 	const int result = claims_read(store, true);
-	const struct paxos_result *lease;
+	const struct paxos_result *held;
 	const char *owner = NULL;
 
 	if (result)
 		return result;
 	/* If this fails, the revocation says why. */
-	lease = paxos_call(store->client, &(struct paxos_request){
+	held = paxos_call(store->client, &(struct paxos_request){
 		.op = PAXOS_OP_LEASE, .flags = PAXOS_F_KEYS, .lease = id,
 	});
-	for (size_t i = 0; i < lease->n_pairs; i++) {
-		if (paxos_keys_owner(lease->pairs[i].key.at, lease->pairs[i].key.length, id) ==
+	for (size_t i = 0; i < held->n_pairs; i++) {
+		if (paxos_keys_owner(held->pairs[i].key.at, held->pairs[i].key.length, id) ==
 		    PAXOS_KEYS_OF_SERVICE)
 			return EXIT_FINE;
-		owner = owner ?: place_of(store, &lease->pairs[i]).name;
+		owner = owner ?: place_of(store, &held->pairs[i]).name;
 	}
 	if (!owner)
 		return EXIT_FINE;
