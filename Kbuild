@@ -15,7 +15,7 @@ endif
 
 ifdef CONFIG_NETFILTER
 obj-m += paxos_address.o
-paxos_address-y := $(addprefix kmod/address/,campaign.o device.o filter.o main.o)
+paxos_address-y := $(addprefix kmod/address/,campaign.o device.o filter.o main.o store.o)
 endif
 
 # What this kernel has: see kmod/compat/probes.c. Without any probe, that file must compile.

@@ -41,6 +41,19 @@ struct address {
 	struct paxos_lock lock;
 };
 
+/* The functions of paxos_kv: see paxos_lookup(). */
+struct address_store {
+	typeof(paxos_kv_open) *open;
+	typeof(paxos_kv_close) *close;
+	typeof(paxos_kv_allow_reserve) *allow_reserve;
+	typeof(paxos_kv_read) *read;
+	typeof(paxos_lock_acquire) *acquire;
+	typeof(paxos_lock_release) *release;
+	typeof(paxos_lock_held) *held;
+};
+
+extern struct address_store paxos_address_store;
+
 /* RCU. Callers pass @ipv6 so that the hooks compare a constant size. */
 static __always_inline struct address *address_find(struct address_table *table,
 						    const void *ip, bool ipv6)
@@ -57,7 +70,7 @@ static __always_inline struct address *address_find(struct address_table *table,
 static inline bool address_held(struct address *address)
 {
 	/* pairs with campaign_hold() */
-	return smp_load_acquire(&address->acquired) && paxos_lock_held(&address->lock);
+	return smp_load_acquire(&address->acquired) && paxos_address_store.held(&address->lock);
 }
 
 extern struct miscdevice paxos_address_misc;
@@ -67,6 +80,9 @@ struct address_table *paxos_address_table(struct net *net, bool ipv6);
 struct net_device *paxos_address_device(const struct address *address);
 struct address *paxos_address_claim(struct address_table *table, const union nf_inet_addr *ip);
 void paxos_address_unclaim(struct address *address);
+
+/* store.c */
+int paxos_address_store_init(void);
 
 /* filter.c */
 void paxos_address_filter_init(struct address_table *table);

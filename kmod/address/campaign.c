@@ -52,16 +52,20 @@ static void campaign_announce(struct address *address)
 
 static bool campaign_over(struct address *address)
 {
-	return READ_ONCE(address->stopping) || !paxos_lock_held(&address->lock);
+	return READ_ONCE(address->stopping) || !paxos_address_store.held(&address->lock);
 }
 
 /* The page has no room for a key that exists. */
 static bool cluster_is_inert(struct paxos_kv *kv)
 {
 	struct paxos_kv_page page = { .size = 0 };
+	struct paxos_kv_query query = {
+		.key = PAXOS_KEYS_INERT,
+		.key_len = strlen(PAXOS_KEYS_INERT),
+		.serializable = true,
+	};
 
-	return paxos_kv_get(kv, PAXOS_KEYS_INERT, strlen(PAXOS_KEYS_INERT), true, &page, 0) ==
-	       -ENOSPC;
+	return paxos_address_store.read(kv, &query, &page, 0) == -ENOSPC;
 }
 
 /* A new leader restarts all leases, so a lock that was lost with the quorum is still in the way. */
@@ -70,7 +74,7 @@ static void campaign_release(struct address *address)
 	int err;
 
 	do {
-		err = paxos_lock_release(&address->lock);
+		err = paxos_address_store.release(&address->lock);
 		if (err != -ENOLINK && err != -EUNATCH && err != -ETIME && err != -ECANCELED &&
 		    err != -EAGAIN && err != -ENOMEM)
 			break;
@@ -110,25 +114,25 @@ static void campaign_hold(struct address *address, struct paxos_kv *kv)
 /* Opens the store each time, because the group may have been deleted and created again. */
 static int campaign_once(struct address *address)
 {
-	struct paxos_kv *kv = paxos_kv_open(address->table->net, address->group, 0);
+	struct paxos_kv *kv = paxos_address_store.open(address->table->net, address->group, 0);
 	char name[64];
 	int err;
 
 	if (IS_ERR(kv))
 		return PTR_ERR(kv);
-	paxos_kv_allow_reserve(kv);
+	paxos_address_store.allow_reserve(kv);
 	snprintf(name, sizeof(name), address->table->ipv6 ? "%s%pI6c" : "%s%pI4",
 		 PAXOS_ADDRESS_LOCK, &address->ip);
 	WRITE_ONCE(address->error, 0);
 	err = cluster_is_inert(kv) ? -EHOSTDOWN :
-	      paxos_lock_acquire(kv, &address->lock, name, strlen(name), false,
-				 address->lease_ms, PAXOS_LOCK_FOREVER);
+	      paxos_address_store.acquire(kv, &address->lock, name, strlen(name), false,
+					  address->lease_ms, PAXOS_LOCK_FOREVER);
 	/* Only now is this host's store certain to have the first entry of a new history. */
 	if (!err && cluster_is_inert(kv))
 		campaign_release(address);
 	else if (!err)
 		campaign_hold(address, kv);
-	paxos_kv_close(kv);
+	paxos_address_store.close(kv);
 	return err;
 }
 

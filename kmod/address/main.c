@@ -225,7 +225,7 @@ static void tables_unregister(void)
 
 static int __init paxos_address_init(void)
 {
-	int err = register_pernet_subsys(&tables_ops);
+	int err = paxos_address_store_init() ?: register_pernet_subsys(&tables_ops);
 
 	if (err)
 		return err;

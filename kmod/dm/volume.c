@@ -4,6 +4,7 @@
 #include <linux/paxos_kv.h>
 #include <linux/sched.h>
 #include <linux/slab.h>
+#include "lookup.h"
 #include "volume.h"
 
 /*
@@ -14,27 +15,15 @@
 static LIST_HEAD(volumes);
 static DEFINE_MUTEX(volumes_mutex);
 
-/*
- * After an upgrade, this module must load beside the older paxos_kv that is still running.
- * These functions are stable, but their CRCs follow the private layout of struct paxos_kv,
- * so they are looked up by name. The other imports keep paxos_kv loaded.
- */
 static typeof(paxos_kv_open) *kv_open __ro_after_init;
 static typeof(paxos_kv_close) *kv_close __ro_after_init;
 static typeof(paxos_fenced_trylock) *fenced_trylock __ro_after_init;
 
-static void * __init unpinned(void *symbol)
-{
-	if (symbol)
-		symbol_put_addr(symbol);
-	return symbol;
-}
-
 int __init volume_init(void)
 {
-	kv_open = unpinned(symbol_get(paxos_kv_open));
-	kv_close = unpinned(symbol_get(paxos_kv_close));
-	fenced_trylock = unpinned(symbol_get(paxos_fenced_trylock));
+	kv_open = paxos_lookup(paxos_kv_open);
+	kv_close = paxos_lookup(paxos_kv_close);
+	fenced_trylock = paxos_lookup(paxos_fenced_trylock);
 	return kv_open && kv_close && fenced_trylock ? 0 : -ENOENT;
 }
 
