@@ -318,6 +318,17 @@ volumes_are_listed() {
 	refused 1 'no volume is called data' ctl 1 volume forget "$T" data
 }
 
+# Likewise today's paxos_address.
+an_address_floats() {
+	[[ $programs = today && $modules = 158e80b ]] || return 0
+	modprobe paxos_address
+	spawn 1 floater hold 10.77.0.50/24 60000 >"$work/floater"
+	until_true grep -x held "$work/floater"
+	on 2 ping -nqc 1 -W "$PATIENCE" 10.77.0.50 >&2
+	stop_spawned
+	until_true rmmod paxos_address
+}
+
 # The guest has no systemd.
 fake_systemctl() {
 	mkdir "$work/systemd"
@@ -500,7 +511,7 @@ run_tests the_tool_works_with_the_agents_that_still_run new_agents_take_over \
 	queues_and_services_are_used the_feature_level_is_raised \
 	the_etcd_gateway_serves the_ZooKeeper_gateway_serves \
 	the_Consul_gateway_serves the_DLM_daemon_gets_its_lease volumes_are_listed \
-	a_service_is_run_and_steered a_container_uses_its_grant \
+	an_address_floats a_service_is_run_and_steered a_container_uses_its_grant \
 	members_come_and_go a_survivor_recovers a_backup_is_restored \
 	a_new_cluster_runs_with_what_init_writes a_group_runs_without_an_agent \
 	a_new_host_joins_released_agents_and_repairs_its_log_from_them \
