@@ -16,6 +16,6 @@ static inline void *paxos_unpinned(void *symbol)
  * running. The store's functions are stable, but the CRCs of most follow the private layout of
  * struct paxos_kv, so they are looked up by name. An ordinary import must keep paxos_kv loaded.
  */
-#define paxos_lookup(function)	((typeof(&(function)))paxos_unpinned(symbol_get(function)))
+#define paxos_lookup(function)	((typeof(function) *)paxos_unpinned(symbol_get(function)))
 
 #endif

@@ -43,13 +43,15 @@ struct address {
 
 /* The functions of paxos_kv: see paxos_lookup(). */
 struct address_store {
-	typeof(paxos_kv_open) *open;
-	typeof(paxos_kv_close) *close;
-	typeof(paxos_kv_allow_reserve) *allow_reserve;
-	typeof(paxos_kv_read) *read;
-	typeof(paxos_lock_acquire) *acquire;
-	typeof(paxos_lock_release) *release;
-	typeof(paxos_lock_held) *held;
+	struct paxos_kv *(*open)(struct net *net, u32 group, u32 timeout_ms);
+	void (*close)(struct paxos_kv *kv);
+	void (*allow_reserve)(struct paxos_kv *kv);
+	int (*read)(struct paxos_kv *kv, struct paxos_kv_query *query, struct paxos_kv_page *page,
+		    u32 timeout_ms);
+	int (*acquire)(struct paxos_kv *kv, struct paxos_lock *lock, const char *name,
+		       size_t name_len, bool shared, u32 ttl_ms, u32 timeout_ms);
+	int (*release)(struct paxos_lock *lock);
+	bool (*held)(struct paxos_lock *lock);
 };
 
 extern struct address_store paxos_address_store;
