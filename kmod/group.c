@@ -328,17 +328,17 @@ static int group_enter(struct paxos_net *groups, struct paxos_group *group,
 		return -ENOSPC;
 	}
 	/* Reserve the entry, so that nothing can fail once datagrams arrive. */
-	err = xa_reserve(&groups->groups, group->id, GFP_KERNEL);
+	err = xa_reserve_bh(&groups->groups, group->id, GFP_KERNEL);
 	if (err) {
 		NL_SET_ERR_MSG(extack, "no memory for the group");
 		return err;
 	}
 	err = paxos_socket_open(group, &group->transport.first, extack);
 	if (err) {
-		xa_release(&groups->groups, group->id);
+		xa_erase_bh(&groups->groups, group->id);
 		return err;
 	}
-	xa_store(&groups->groups, group->id, group, GFP_KERNEL);
+	xa_store_bh(&groups->groups, group->id, group, GFP_KERNEL);
 	paxos_group_lock(group);
 	paxos_home_watch(group, paxos_now());
 	paxos_probe_watch(group, paxos_now());

@@ -24,7 +24,8 @@ static int __net_init net_init(struct net *net)
 	struct paxos_net *groups = paxos_net(net);
 
 	mutex_init(&groups->mutex);
-	xa_init(&groups->groups);
+	/* a group is erased under its own lock, which softirqs take */
+	xa_init_flags(&groups->groups, XA_FLAGS_LOCK_BH);
 	INIT_LIST_HEAD(&groups->doomed);
 	groups->stats = paxos_stats_new();
 	return groups->stats ? 0 : -ENOMEM;
