@@ -313,9 +313,11 @@ void *xa_next(const struct xarray *array, unsigned long *index);
 void xa_destroy(struct xarray *array);
 
 #define xa_init(array)			(*(array) = (struct xarray){})
+#define xa_init_flags(array, flags)	xa_init(array)
 #define xa_erase(array, index)		xa_store(array, index, NULL, 0)
-#define xa_reserve(array, index, gfp)	0
-#define xa_release(array, index)	((void)0)
+#define xa_erase_bh			xa_erase
+#define xa_store_bh			xa_store
+#define xa_reserve_bh(array, index, gfp) 0
 #define xa_err(entry)			((void)(entry), 0)
 #define xa_for_each_start(array, index, entry, start) \
 	for (index = (start); (entry = xa_next(array, &(index))); index++)
