@@ -4,9 +4,9 @@ ccflags-y := -I$(src)/kmod/include -I$(src) -I$(src)/kmod -I$(obj) \
 	-DPAXOS_BUILD='"$(PAXOS_VERSION)"'
 
 obj-m := paxos.o paxos_kv.o
-paxos_rooms := kmod kmod/consumer kmod/core kmod/net kmod/netlink
+paxos_rooms := kmod kmod/base kmod/consumer kmod/core kmod/group kmod/net kmod/netlink
 paxos-y := $(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(paxos_rooms:%=$(src)/%/*.c))))
-paxos_kv-y := $(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(src)/kmod/kv/*.c $(src)/kmod/kv/core/*.c)))
+paxos_kv-y := $(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(src)/kmod/kv/*.c $(src)/kmod/kv/*/*.c)))
 
 ifdef CONFIG_BLK_DEV_DM
 obj-m += dm-paxos.o

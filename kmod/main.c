@@ -3,7 +3,7 @@
 #include <linux/rtnetlink.h>
 #include <net/net_namespace.h>
 #include <net/netns/generic.h>
-#include "group.h"
+#include "group/group.h"
 
 static unsigned int net_id __read_mostly;
 static bool leaving;

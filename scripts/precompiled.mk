@@ -4,7 +4,7 @@
 # so that a missing #include is still noticed. All users of a precompiled header need the same
 # macros, so each module has its own, and KBUILD_BASENAME is left out.
 paxos_compat_users := $(patsubst $(src)/%.c,%.o,$(shell \
-	grep -lE '^.include "(compat|group|kv)\.h"' \
+	grep -lE '^.include "(base/compat|(group/)?group|kv/[a-z/]+)\.h"' \
 	$(patsubst %.o,$(src)/%.c,$(paxos-y) $(paxos_kv-y))))
 
 # It must come before the kernel's own -include options, so it repeats two of them. The third,

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause)
 #
 # The generic netlink family of paxos_kv.ko, for programs. linux/paxos_kv.h
-# describes it for people; kmod/kv/netlink.c has what the kernel checks.
+# describes it for people; kmod/kv/netlink/netlink.c has what the kernel checks.
 #
 # A message may be larger than 32 KiB: give recvmsg() a buffer of 64 KiB.
 ---

@@ -4,7 +4,7 @@
 
 /*
  * The times of fencing, which all follow from one lease, and what a host says of
- * itself in the store. No I/O. kmod/kv/fence.h and watchdog.c have the same times.
+ * itself in the store. No I/O. kmod/kv/fence/fence.h and watchdog.c have the same times.
  */
 
 #include <stdbool.h>

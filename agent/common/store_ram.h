@@ -8,7 +8,7 @@
 #define STORE_LIMIT_DEFAULT	(64ULL << 20)
 
 /*
- * The highest limit for a host with @mib of RAM, by the rule of kmod/kv/limit.c: three
+ * The highest limit for a host with @mib of RAM, by the rule of kmod/kv/replica/limit.c: three
  * times the limit plus 128 MiB must leave an eighth of the RAM, and at least 256 MiB.
  */
 static inline uint64_t store_ram_highest(uint32_t mib)

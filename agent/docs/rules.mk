@@ -24,7 +24,7 @@ install: install-reference
 install-reference:
 	install -d $(REFERENCE_DIR)
 	LC_ALL=C awk -f scripts/reference.awk $(sort $(wildcard kmod/include/linux/*.h)) \
-		$(sort $(wildcard kmod/*.c kmod/*/*.c)) >$(REFERENCE_DIR)/reference.md
+		$(sort $(wildcard kmod/*.c kmod/*/*.c kmod/kv/*/*.c)) >$(REFERENCE_DIR)/reference.md
 	chmod 644 $(REFERENCE_DIR)/reference.md
 
 uninstall: uninstall-reference

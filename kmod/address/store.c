@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/paxos_fence.h>
 #include "address.h"
-#include "lookup.h"
+#include "base/lookup.h"
 
 struct address_store paxos_address_store __ro_after_init;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/export.h>
-#include "group.h"
+#include "group/group.h"
 
 /* Proposals and reads by kernel subsystems. */
 

@@ -2,7 +2,7 @@
 #include <linux/sched/mm.h>
 #include "core/quorum.h"
 #include "core/wire.h"
-#include "group.h"
+#include "group/group.h"
 
 /*
  * Callbacks to consumers, in order: each handle has a work item that looks for

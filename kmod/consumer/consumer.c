@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/mm.h>
 #include <linux/slab.h>
-#include "group.h"
+#include "group/group.h"
 
 /* Between a handle and the two directions of a snapshot: snapshot.c, feed.c. */
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/printk.h>
-#include "group.h"
+#include "group/group.h"
 
 /*
  * Digests of a consumer's state, which the agents compare (paxosd/sync/snapshot/verdict.c).

@@ -2,7 +2,7 @@
 #include <linux/mm.h>
 #include <linux/slab.h>
 #include "core/wire.h"
-#include "group.h"
+#include "group/group.h"
 
 /*
  * Brings a consumer, from the agent's disk, what it lacks and this kernel no

@@ -4,7 +4,7 @@
 #include <linux/module.h>
 #include <linux/slab.h>
 #include <linux/workqueue.h>
-#include "group.h"
+#include "group/group.h"
 
 /*
  * Opening and closing a group.

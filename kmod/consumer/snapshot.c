@@ -3,7 +3,7 @@
 #include <linux/mm.h>
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
-#include "group.h"
+#include "group/group.h"
 
 /*
  * Snapshots: each consumer of the group pins a view of its state at the same

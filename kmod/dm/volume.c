@@ -4,7 +4,7 @@
 #include <linux/paxos_kv.h>
 #include <linux/sched.h>
 #include <linux/slab.h>
-#include "lookup.h"
+#include "base/lookup.h"
 #include "volume.h"
 
 /*

@@ -4,7 +4,7 @@
 
 /* The cipher of seal.c. Any context. */
 
-#include "compat.h"
+#include "base/compat.h"
 #include "core/wire.h"
 
 /* So many bytes of an encrypted datagram stay readable. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
-#include "compat.h"
+#include "base/compat.h"
 #include "core/wire.h"
 #include "net.h"
 #include <uapi/linux/paxos.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/inet.h>
 #include <net/sock.h>
-#include "group.h"
+#include "group/group.h"
 
 /*
  * A second socket on this member's address, connected to the member that sends

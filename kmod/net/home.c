@@ -2,7 +2,7 @@
 #include <linux/inetdevice.h>
 #include <net/addrconf.h>
 #include <net/route.h>
-#include "group.h"
+#include "group/group.h"
 
 /*
  * This member's own address. If the host loses it, for example because DHCP gave

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include <net/ip.h>
-#include "group.h"
+#include "group/group.h"
 
 /* The second addresses of the members, and the socket on this member's own. */
 

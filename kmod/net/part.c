@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include "core/part.h"
-#include "group.h"
+#include "group/group.h"
 
 /*
  * Values that come in parts (core/part.h), until they are whole. Each member has

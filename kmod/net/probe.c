@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "group.h"
+#include "group/group.h"
 
 /*
  * Is a member's kernel up? It answers a Probe where the datagram arrives,

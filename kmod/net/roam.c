@@ -2,7 +2,7 @@
 #include <linux/random.h>
 #include <linux/slab.h>
 #include "core/wire.h"
-#include "group.h"
+#include "group/group.h"
 
 /*
  * Which host is a member? The tag cannot tell: a copy of the member has the key,

@@ -2,7 +2,7 @@
 #include <linux/inetdevice.h>
 #include <net/addrconf.h>
 #include <net/route.h>
-#include "group.h"
+#include "group/group.h"
 
 /*
  * A socket is bound to the VRF that has its address, and its routes are looked up there.

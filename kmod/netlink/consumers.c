@@ -2,10 +2,10 @@
 #include <linux/mm.h>
 #include <linux/slab.h>
 #include <net/genetlink.h>
+#include "base/draft.h"
+#include "base/refuse.h"
 #include "core/wire.h"
-#include "draft.h"
-#include "group.h"
-#include "refuse.h"
+#include "group/group.h"
 
 /* The agent's commands for consumers: it feeds them, and takes their snapshots. */
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <net/genetlink.h>
 #include <net/sock.h>
-#include "draft.h"
-#include "group.h"
-#include "narrowed.h"
+#include "base/draft.h"
+#include "base/narrowed.h"
+#include "group/group.h"
 
 /* Chosen slots: LOG_GET, and the multicast group "log". */
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/random.h>
 #include <net/genetlink.h>
-#include "group.h"
-#include "refuse.h"
+#include "base/refuse.h"
+#include "group/group.h"
 
 /* The keys of GROUP_ADD and GROUP_SET, and whether the group encrypts. */
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <net/genetlink.h>
-#include "group.h"
-#include "refuse.h"
+#include "base/refuse.h"
+#include "group/group.h"
 
 /*
  * The feature level: what it stands for is in core/config.h. The agents say in

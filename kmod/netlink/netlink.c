@@ -3,9 +3,9 @@
 #include <linux/slab.h>
 #include <linux/user_namespace.h>
 #include <net/genetlink.h>
-#include "group.h"
-#include "narrowed.h"
-#include "refuse.h"
+#include "base/narrowed.h"
+#include "base/refuse.h"
+#include "group/group.h"
 
 /*
  * The commands of the family; uapi/linux/paxos.h says what each one does. They

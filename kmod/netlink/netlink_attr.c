@@ -4,8 +4,8 @@
 #include <linux/slab.h>
 #include <net/genetlink.h>
 #include <net/ipv6.h>
-#include "group.h"
-#include "refuse.h"
+#include "base/refuse.h"
+#include "group/group.h"
 
 /* Parses and checks the attributes of GROUP_ADD, GROUP_SET and PEER_SET. */
 

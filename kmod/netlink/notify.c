@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <net/genetlink.h>
-#include "ack.h"
+#include "base/ack.h"
+#include "base/draft.h"
 #include "core/quorum.h"
-#include "draft.h"
-#include "group.h"
+#include "group/group.h"
 
 /*
  * Notices are made while the group is locked, and appended to a queue in the

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/math64.h>
 #include <net/genetlink.h>
-#include "ack.h"
-#include "draft.h"
-#include "group.h"
-#include "refuse.h"
-#include "trace.h"
+#include "base/ack.h"
+#include "base/draft.h"
+#include "base/refuse.h"
+#include "group/group.h"
+#include "group/trace.h"
 
 /*
  * The stream of records to the agent. The core keeps every record until it is

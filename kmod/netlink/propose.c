@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include <net/genetlink.h>
-#include "ack.h"
+#include "base/ack.h"
+#include "base/refuse.h"
+#include "base/repeats.h"
 #include "core/quorum.h"
-#include "group.h"
-#include "refuse.h"
-#include "repeats.h"
+#include "group/group.h"
 
 /* PROPOSE, READ and RECONFIGURE: commands that are answered when the group has decided. */
 

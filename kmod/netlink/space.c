@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include <net/genetlink.h>
-#include "group.h"
-#include "refuse.h"
+#include "base/refuse.h"
+#include "group/group.h"
 
 /*
  * The agent's log: a checkpoint with which it may begin, and what the agent

@@ -2,11 +2,11 @@
 #include <linux/math64.h>
 #include <net/genetlink.h>
 #include <net/sock.h>
+#include "base/draft.h"
+#include "base/narrowed.h"
+#include "base/refuse.h"
 #include "core/quorum.h"
-#include "draft.h"
-#include "group.h"
-#include "narrowed.h"
-#include "refuse.h"
+#include "group/group.h"
 
 /* Size of a GROUP_GET answer. A member takes up to 356 bytes, a consumer 88. */
 #define STATUS_SIZE	(1024 + PAXOS_MEMBERS_MAX * 356 + \

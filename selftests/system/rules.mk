@@ -16,7 +16,8 @@ SYSTEM_CLIENT := $(call system_objects,$(SYSTEM)/life/client $(SYSTEM_LIB))
 SYSTEM_LIFE := $(filter-out $(SYSTEM_CLIENT), \
 	$(call system_objects,$(wildcard $(SYSTEM)/life/*.c) $(LINEAR_SOURCES)))
 SYSTEM_SCENARIOS := $(call system_objects,$(wildcard $(SYSTEM)/scenario/*.c))
-SYSTEM_MODULES := $(wildcard $(addsuffix /*.c,kmod $(addprefix kmod/,consumer net netlink kv)))
+SYSTEM_MODULES := $(filter-out $(KV_SOURCES),$(wildcard $(addsuffix /*.c,kmod \
+	$(addprefix kmod/,base group consumer net netlink kv kv/*))))
 SYSTEM_KERNEL := $(call system_objects,$(SYSTEM_MODULES) $(wildcard $(SYSTEM)/kernel/*.c))
 SYSTEM_IMAGES := $(addprefix $(SYSTEM_B)/,kernel.so paxosd.so paxosctl.so client.so)
 
@@ -39,7 +40,7 @@ $(call system_objects,$(SYSTEM)/machine/fiber $(SYSTEM)/machine/image): \
 # kernel/netlink.h and what it includes are all of the kernel's headers. Those that the
 # modules name, and that neither the cores' shim nor the UAPI has, are empty files.
 SYSTEM_REAL_HEADERS := linux/(capability|errno|filter|types|netlink|watchdog|paxos.*)\.h|uapi/.*
-$(SYSTEM_B)/include/made: $(SYSTEM_MODULES) $(wildcard kmod/*.h kmod/*/*.h)
+$(SYSTEM_B)/include/made: $(SYSTEM_MODULES) $(wildcard kmod/*/*.h kmod/kv/*/*.h)
 	@for name in $$(sed -n 's/^\#include <\(.*\)>.*/\1/p' $^ kmod/include/linux/*.h | \
 			sort -u | grep -vxE '$(SYSTEM_REAL_HEADERS)'); do \
 		[ -e $(@D)/$$name ] || install -D -m 644 /dev/null $(@D)/$$name || exit; \

@@ -24,7 +24,8 @@ KERNEL = "kmod/netlink/*.c"
 # prefix of names, header, specification, sources
 FAMILIES = (
     ("PAXOS", HEADER, SPEC, KERNEL),
-    ("PAXOS_KV", "uapi/linux/paxos_kv.h", "uapi/paxos_kv.yaml", "kmod/kv/*.c"),
+    ("PAXOS_KV", "uapi/linux/paxos_kv.h", "uapi/paxos_kv.yaml",
+     "kmod/kv/netlink/*.c"),
 )
 PREFIX = "PAXOS"    # of the family that is being compared
 

@@ -76,12 +76,12 @@ struct paxos_fence {
 	u64 lease;
 	u32 ttl_ms;
 
-	/* private: kmod/kv/fence.c */
+	/* private: kmod/kv/fence/fence.c */
 	struct kv_fence *host;
 	struct list_head node;
 };
 
-/* The kernel-doc is with the functions: kmod/kv/fenced.c, fence.c. */
+/* The kernel-doc is with the functions: kmod/kv/fence/fenced.c, fence.c. */
 struct paxos_fenced_lock *paxos_fenced_trylock(struct paxos_kv *kv, const char *name,
 					       struct paxos_fenced_holder *holder);
 int paxos_fenced_check(const struct paxos_fenced_lock *lock);

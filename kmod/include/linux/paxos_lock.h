@@ -49,7 +49,7 @@
 
 struct kv_held;
 
-/* A lease that this host keeps. Private: kmod/kv/keep.c */
+/* A lease that this host keeps. Private: kmod/kv/recipes/lock_lease.c */
 struct paxos_keeper {
 	void (*lost)(struct paxos_keeper *keeper);
 	struct paxos_kv *kv;
@@ -79,7 +79,7 @@ struct paxos_lock {
 	void (*lost)(struct paxos_lock *lock);
 	u64 token;
 
-	/* private: kmod/kv/lock.c */
+	/* private: kmod/kv/recipes/lock.c */
 	struct paxos_kv *kv;
 	struct paxos_keeper keeper;
 	struct paxos_kv_watch watch;
@@ -93,7 +93,7 @@ struct paxos_lock {
 	char key[2 * PAXOS_LOCK_NAME_MAX + 32];
 };
 
-/* The kernel-doc is with the functions: kmod/kv/lock.c. */
+/* The kernel-doc is with the functions: kmod/kv/recipes/lock.c. */
 int paxos_lock_acquire(struct paxos_kv *kv, struct paxos_lock *lock,
 		       const char *name, size_t name_len, bool shared,
 		       u32 ttl_ms, u32 timeout_ms);

@@ -36,7 +36,7 @@ paxos_member_loss_ratio{group="1",member="7"} 0.15
 
 
 def pages(directory):
-    stats = (TOP / "kmod/stats.c").read_text()
+    stats = (TOP / "kmod/group/stats.c").read_text()
     counters = re.findall(r'\[PAXOS_COUNT_\w+\] = "(.*)"', stats)
     return {daemon: subprocess.check_output([f"{directory}/{program}", *args], text=True)
             for daemon, program, args in (("paxosd", "paxosd_page", counters),

@@ -249,9 +249,9 @@ mutant pending-member-counts test_readiness a_trimmed_log_needs_a_snapshot_that_
 mutant empty-learner-counts test_readiness a_learner_with_an_empty_log_does_not_count \
 	readiness.c '!said->stored &&' 'false &&'
 mutant unready-member-is-promoted net/admission hosts_that_have_only_the_log_are_not_promoted \
-	kmod/membership.c 'now->learners & next->voters & unready' 'false'
+	kmod/group/membership.c 'now->learners & next->voters & unready' 'false'
 mutant only-copy-is-removed net/admission the_only_copy_cannot_leave_whoever_leads \
-	kmod/membership.c 'next, up & ~unready' 'next, up'
+	kmod/group/membership.c 'next, up & ~unready' 'next, up'
 
 # The store is recorded as empty only if no slot so far can be an entry of it.
 mutant trimmed-slots-are-plain test_subsystem test_a_store_is_unused_only_if_no_slot_is_unknown \
@@ -283,7 +283,7 @@ mutant slow-disks-keep-a-frozen-leader scenario/election a_frozen_leader_hands_o
 
 # Rules of the module that depend on a single line.
 mutant reload-keeps-the-former-grantee net/scope a_reload_that_changes_only_the_user_moves_the_grant \
-	kmod/kv/access.c '!memcmp(a->grantees, b->grantees, a->scope.count * sizeof(*a->grantees))' 'true'
+	kmod/kv/netlink/access.c '!memcmp(a->grantees, b->grantees, a->scope.count * sizeof(*a->grantees))' 'true'
 mutant no-flush-before-release net/volume a_release_flushes_the_disk \
 	kmod/dm/target.c 'blkdev_issue_flush(target->dev->bdev)' '0'
 

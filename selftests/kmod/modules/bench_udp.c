@@ -19,7 +19,7 @@
 #include <net/sock.h>
 #include <net/udp.h>
 #include <net/udp_tunnel.h>
-#include "kmod/compat.h"
+#include "kmod/base/compat.h"
 #include "bench.h"
 
 #define HEADROOM	(LL_MAX_HEADER + sizeof(struct iphdr) + \

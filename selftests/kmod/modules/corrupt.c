@@ -17,7 +17,7 @@
 #include <linux/kprobes.h>
 #include <linux/module.h>
 #include <linux/ptrace.h>
-#include "group.h"
+#include "group/group.h"
 #include "kv/kv.h"
 
 static unsigned int member;

@@ -21,7 +21,7 @@
 #include <linux/slab.h>
 #include <linux/workqueue.h>
 #include <net/net_namespace.h>
-#include "kmod/compat.h"
+#include "kmod/base/compat.h"
 #include "kmod/samples/counter.c"
 #include "burst.h"
 #include "device.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The commands that become entries, as in kmod/kv/change.c and call.c. */
+/* The commands that become entries, as in kmod/kv/netlink/change.c and call.c. */
 #include <linux/paxos_keys.h>
 #include "common/store_ram.h"
 #include "fake.h"
@@ -33,7 +33,7 @@ static bool found(void *context, const struct kv_pair *pair)
 	return !finding->more;
 }
 
-/* As kmod/kv/upload.c does. Returns the slot of the last fragment. */
+/* As kmod/kv/replica/upload.c does. Returns the slot of the last fragment. */
 static u64 upload(struct replica *replica, const struct kv_writer *txn,
 		  struct kv_result *result)
 {
@@ -142,7 +142,7 @@ static int propose(struct request *request, struct kv_writer *writer)
 		error = waiter_change(request, finding.answer);
 	} else if (request->cmd == PAXOS_KV_CMD_KEEP && !result->status &&
 		   kv_lease_find(member_store(request), result->lease)) {
-		/* It overtakes the entries that wait to be applied, as in kmod/kv/overtake.c. */
+		/* It overtakes the entries that wait to be applied, as in overtake.c of kmod/kv. */
 		put_result(&finding, member_store(request)->applied);
 		error = answer_send(request->port, finding.answer);
 	} else {

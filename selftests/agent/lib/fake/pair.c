@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Pairs in answers, with the size limits of kmod/kv/answer.c. */
+/* Pairs in answers, with the size limits of kmod/kv/replica/answer.c. */
 #include "fake.h"
 
 size_t pair_size(const struct kv_pair *pair)

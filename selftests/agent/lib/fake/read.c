@@ -4,7 +4,7 @@
 #include <string.h>
 #include "fake.h"
 
-#define VALUE_PART	32000	/* as in kmod/kv/get.c */
+#define VALUE_PART	32000	/* as in kmod/kv/netlink/get.c */
 
 static const void *bytes_of(const struct nlattr *attr, u16 *length)
 {

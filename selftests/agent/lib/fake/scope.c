@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Narrowed sockets, as in kmod/kv/socket.c and pass.c. The rules are kmod/kv/core's. */
+/* Narrowed sockets, as in kmod/kv/grants/socket.c and pass.c. The rules are kmod/kv/core's. */
 #include <string.h>
 #include "core/fold.h"
 #include "fake.h"

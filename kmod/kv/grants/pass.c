@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <linux/err.h>
+#include "base/narrowed.h"
+#include "kv/kv.h"
+
+/* Admitting a netlink command, and holding it to its scope. */
+
+static struct kv_pass *pass_narrowed(struct kv_socket *socket, u32 group,
+				     struct netlink_ext_ack *extack)
+{
+	struct kv_pass *pass = kzalloc(sizeof(*pass), GFP_KERNEL_ACCOUNT);
+
+	if (!pass)
+		return ERR_PTR(kv_refuse(extack, -ENOMEM));
+	refcount_set(&pass->refs, 1);
+	pass->socket = kv_pass_hold(&socket->own)->socket;
+	pass->rules = kv_socket_rules(socket);
+	pass->scope = pass->rules->scope;
+	if (group == pass->rules->group)
+		return pass;
+	PAXOS_REFUSE_FMT(extack, "this socket is narrowed to group %u", pass->rules->group);
+	kv_pass_put(pass);
+	return ERR_PTR(-EPERM);
+}
+
+/**
+ * kv_pass_new() - admit a command
+ * @request: the command
+ * @group: the attribute that names its group, or NULL
+ * @use: what it counts as, if it comes from a user with grants
+ * @extack: gets a message
+ *
+ * Return: its pass, for kv_pass_put(); or ERR_PTR().
+ */
+struct kv_pass *kv_pass_new(const struct sk_buff *request, const struct nlattr *group,
+			    enum kv_use use, struct netlink_ext_ack *extack)
+{
+	const bool narrowed = paxos_narrowed(request);
+	const u32 id = group ? nla_get_u32(group) : 0;
+	struct kv_socket *socket;
+
+	if (!narrowed && !netlink_net_capable(request, CAP_NET_ADMIN))
+		return kv_access_pass(request, id, use, extack);
+	socket = kv_socket_of(request);
+	if (IS_ERR(socket))
+		return ERR_PTR(kv_refuse(extack, PTR_ERR(socket)));
+	if (!narrowed)
+		return kv_pass_hold(&socket->own);
+	return paxos_lent(NETLINK_CB(request).sk) ? kv_access_pass(request, id, use, extack) :
+						    pass_narrowed(socket, id, extack);
+}
+
+/* Count the entry of @pass as under way, with this @cost; 0: no longer. */
+static void pass_book(struct kv_pass *pass, u64 cost)
+{
+	u32 i;
+
+	if (cost == pass->cost)
+		return;
+	atomic64_add(cost - pass->cost, &pass->account->ahead);
+	pass->cost = cost;
+	for (i = 0; i < pass->scope.count; i++)
+		if (pass->loads[i].cost)
+			atomic64_add(cost ? pass->loads[i].cost : -pass->loads[i].cost,
+				     &pass->rules->ahead[pass->scope.prefixes[i].index]);
+}
+
+static void pass_settle(struct kv_pass *pass)
+{
+	struct kv_account *account = pass->account;
+
+	if (pass->tenancy)
+		WRITE_ONCE(pass->tenancy->until, pass->unknown ? kv_now_ms() + pass->ttl : 0);
+	pass_book(pass, 0);
+	kvfree(pass->loads);
+	kv_account_credit(account, KV_USE_BYTES, pass->bytes);
+	if (pass->use < KV_USES)
+		kv_account_credit(account, pass->use, 1);
+	kv_account_put(account);
+	if (pass->replica && !kv_replica_enter(pass->replica)) {
+		kv_turns_kick(pass->replica);
+		kv_replica_leave(pass->replica);
+	}
+}
+
+/* NULL is ignored. */
+void kv_pass_put(struct kv_pass *pass)
+{
+	struct kv_socket *socket;
+
+	if (!pass || !refcount_dec_and_test(&pass->refs))
+		return;
+	socket = pass->socket;
+	if (pass->rules) {
+		if (pass->account)
+			pass_settle(pass);
+		kv_rules_put(pass->rules);
+		kvfree(pass);
+		if (!socket || !refcount_dec_and_test(&socket->own.refs))
+			return;
+	}
+	kv_rules_put(socket->rules);
+	kfree(socket);
+}
+
+/* Must its command be shown nothing more, because its socket or its rules are gone? */
+bool kv_pass_void(const struct kv_pass *pass)
+{
+	return kv_socket_closed(pass->socket) ||
+	       (pass->rules ? READ_ONCE(pass->rules->replaced) : !!READ_ONCE(pass->socket->rules));
+}
+
+struct errand {
+	struct work_struct work;
+	int (*run)(void *context);
+	void *context;
+	struct netlink_ext_ack *extack;
+	struct task_struct *sender;
+	int result;
+};
+
+static void errand_work(struct work_struct *work)
+{
+	struct errand *errand = container_of(work, struct errand, work);
+
+	errand->result = errand->run(errand->context);
+	paxos_sentence_give(errand->extack, errand->sender);
+}
+
+/**
+ * kv_pass_run() - do the part of a command that locks the store
+ * @pass: of the command
+ * @replica: not locked
+ * @run: that part
+ * @context: for @run
+ * @extack: in which @run may leave a message
+ *
+ * An ordinary user can have its own task throttled for seconds, by the limits of a cgroup.
+ * With the store locked, that would keep the host from renewing its lease. So a worker does
+ * this for such a user, which also bounds how many of them wait for the lock.
+ *
+ * Return: what @run returns.
+ */
+int kv_pass_run(const struct kv_pass *pass, struct kv_replica *replica,
+		int (*run)(void *context), void *context, struct netlink_ext_ack *extack)
+{
+	struct errand errand = {
+		.run = run, .context = context, .extack = extack, .sender = current,
+	};
+
+	/* a store that has stopped renews nothing */
+	if (!pass->account || kv_replica_enter(replica))
+		return run(context);
+	INIT_WORK_ONSTACK(&errand.work, errand_work);
+	queue_work(replica->errands, &errand.work);
+	flush_work(&errand.work);
+	destroy_work_on_stack(&errand.work);
+	kv_replica_leave(replica);
+	return errand.result;
+}
+
+static int verdict_tell(const struct kv_verdict *verdict, int err, struct netlink_ext_ack *extack)
+{
+	if (err)
+		PAXOS_REFUSE_FMT(extack, "%s", verdict->text);
+	return err;
+}
+
+/* May the command @info, which has a scope, use the reserve that it names? */
+int kv_pass_reserve(const struct kv_pass *pass, struct genl_info *info)
+{
+	const struct nlattr *attr = info->attrs[PAXOS_KV_A_RESERVE];
+	const u8 reserve = attr ? nla_get_u8(attr) : 0;
+	struct kv_verdict verdict;
+
+	return verdict_tell(&verdict, kv_scope_reserve(&pass->scope, reserve,
+						       reserve == PAXOS_KV_RESERVE_ALL, &verdict),
+			    info->extack);
+}
+
+/* May @pass read what @get names? It becomes its pass, without a further reference. */
+int kv_pass_read(struct kv_pass *pass, struct kv_get *get, struct netlink_ext_ack *extack)
+{
+	struct kv_verdict verdict;
+
+	get->pass = pass;
+	if (!pass->rules)
+		return 0;
+	return verdict_tell(&verdict, kv_scope_read(&pass->scope, &get->range, get->exact,
+						    &get->choice, &verdict), extack);
+}
+
+static void pass_pause(void *context)
+{
+	cond_resched();
+}
+
+static int pass_consult(struct kv_pass *pass, struct kv_replica *replica,
+			struct kv_writer *writer, const struct kv_entry *entry,
+			struct kv_verdict *verdict, struct netlink_ext_ack *extack)
+{
+	struct kv_account *account = pass->account;
+	int err;
+	u32 i;
+
+	lockdep_assert_held(&replica->mutex);
+	if (replica->error)
+		return kv_refuse(extack, replica->error);
+	verdict->loads = pass->loads;
+	for (i = 0; pass->loads && i < pass->scope.count; i++)
+		pass->loads[i].ahead =
+			atomic64_read(&pass->rules->ahead[pass->scope.prefixes[i].index]);
+	err = kv_scope_stored(&pass->scope, replica->store, writer, entry,
+			      account ? atomic64_read(&account->ahead) : 0, verdict);
+	memcpy(pass->doubts, verdict->doubts, sizeof(pass->doubts));
+	if (verdict->exceeded)
+		kv_usage_refused(pass->rules, verdict->exceeded);
+	if (err || !account)
+		return verdict_tell(verdict, err, extack);
+	pass_book(pass, verdict->cost);
+	if (entry->type != KV_GRANT && !entry->ttl)
+		return 0;
+	pass->ttl = min_t(u64, entry->ttl ?: entry->number, S64_MAX / 2);
+	pass->tenancy = kv_account_tenancy(account, replica->store, extack);
+	return pass->tenancy ? 0 : -ENOSPC;
+}
+
+/* May @pass, which has a scope, propose what @writer has? Its leases may be replaced. */
+int kv_pass_entry(struct kv_pass *pass, struct kv_replica *replica, struct kv_writer *writer,
+		  struct netlink_ext_ack *extack)
+{
+	static const struct kv_pace pace = { pass_pause };
+	struct kv_verdict verdict = { .cost = 0 };
+	struct kv_entry entry;
+	int err;
+
+	err = kv_scope_entry(&pass->scope, writer, &pace, &entry, &verdict);
+	if (err)
+		return verdict_tell(&verdict, err, extack);
+	if (!verdict.consults)
+		return 0;
+	if (pass->account && entry.type == KV_TXN) {
+		pass->loads = kvcalloc(pass->scope.count, sizeof(*pass->loads), GFP_KERNEL);
+		if (!pass->loads)
+			return kv_refuse(extack, -ENOMEM);
+	}
+	mutex_lock(&replica->mutex);
+	err = pass_consult(pass, replica, writer, &entry, &verdict, extack);
+	mutex_unlock(&replica->mutex);
+	return err;
+}
+
+/* The entry of @pass, which has a scope, was just applied. Returns as kv_scope_applied(). */
+bool kv_pass_applied(struct kv_pass *pass, struct kv_store *store, const struct kv_result *result)
+{
+	if (pass->tenancy && result->lease) {
+		pass->tenancy->id = result->lease;
+		pass->tenancy = NULL;
+	}
+	if (result->status == KV_OK)
+		pass_book(pass, 0);
+	if (pass->begun)
+		kv_turn_applied(pass);
+	return kv_scope_applied(&pass->scope, store, pass->doubts, result);
+}
