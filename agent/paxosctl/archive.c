@@ -3,7 +3,6 @@
 #include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <isa-l/crc.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +12,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 #include "archive.h"
+#include "common/crc.h"
 #include "common/gunzip.h"
 #include "common/whole_file.h"
 #include "print.h"
@@ -137,7 +137,7 @@ static int archive_verify(struct buffers *buffers, const struct taken *taken, FI
 		n = gunzip_read(gunzip, buffers->plain, MIN(CHUNK, body - at));
 		if (!n)
 			return -EBADMSG;
-		crc = crc32_iscsi(buffers->plain, n, crc);
+		crc = crc32c(crc, buffers->plain, n);
 		taken_show("verifying", at, body);
 	}
 	n = gunzip_read(gunzip, buffers->plain, CHUNK);

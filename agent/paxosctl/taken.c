@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <endian.h>
 #include <errno.h>
-#include <isa-l/crc.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 #include "command.h"
+#include "common/crc.h"
 #include "taken.h"
 
 #define SHOW_MS 500
 
 static __le32 end_crc(struct snapshot_end *end, __le32 seed)
 {
-	return htole32(crc32_iscsi((unsigned char *)end + sizeof(end->crc),
-				   sizeof(*end) - sizeof(end->crc), le32toh(seed)));
+	return htole32(crc32c(le32toh(seed), (uint8_t *)end + sizeof(end->crc),
+			      sizeof(*end) - sizeof(end->crc)));
 }
 
 int taken_init(struct taken *taken, int fd, uint8_t mark)

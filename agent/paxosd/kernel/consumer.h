@@ -9,7 +9,7 @@
 
 #include <stdbool.h>
 #include "common/netlink.h"
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 #include "sync/snapshot/verdict.h"
 
 /**

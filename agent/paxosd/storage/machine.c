@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/vfs.h>
 #include <unistd.h>
+#include "common/crc.h"
 #include "storage/machine.h"
 #include "storage/storage.h"
 
@@ -46,7 +47,7 @@ static bool lasts(int fd)
 
 static uint32_t crc_of(const struct machine *machine)
 {
-	return htole32(wal_crc(0, (const uint8_t *)machine, offsetof(struct machine, crc)));
+	return htole32(crc32c(0, (const uint8_t *)machine, offsetof(struct machine, crc)));
 }
 
 static bool identify(struct machine *machine)

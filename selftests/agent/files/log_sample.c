@@ -2,6 +2,7 @@
 /* State directories as paxosd writes them: restarted, trimmed, summarized and recovered. */
 #include "../paxosd/forget.h"
 #include "../paxosd/history.h"
+#include "common/crc.h"
 #include "log.h"
 #include "membership/admission/generation.h"
 #include "membership/admission/heard.h"
@@ -28,7 +29,7 @@ int outcome_add(void *context, const struct record *record)
 	REQUIRE(record->length <= PAXOS_NL_VALUE_MAX);
 	if (outcome->n < LOG_RECORDS)
 		outcome->trail[outcome->n++] =
-			wal_crc(wal_crc(~0U, fields, sizeof(fields)), record->value, record->length);
+			crc32c(crc32c(~0U, fields, sizeof(fields)), record->value, record->length);
 	outcome->promised = MAX(outcome->promised, record->ballot);
 	if (record->type == PAXOS_NL_RECORD_ACCEPT && record->slot < LOG_SLOTS)
 		record_keep(&outcome->votes[record->slot], record);

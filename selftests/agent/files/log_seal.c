@@ -3,6 +3,7 @@
 #include <endian.h>
 #include <string.h>
 #include <sys/param.h>
+#include "common/crc.h"
 #include "log.h"
 #include "membership/admission/heard.h"
 
@@ -17,7 +18,7 @@ static void seal_records(struct image *image, size_t at, size_t end, uint32_t se
 		size = sizeof(*record) + roundup((uint64_t)le32toh(record->length), 8);
 		if (at + size > end)
 			return;
-		record->crc = htole32(wal_crc(seed, image->bytes + at + start, size - start));
+		record->crc = htole32(crc32c(seed, image->bytes + at + start, size - start));
 		image_spot(image, at);
 	}
 }
@@ -48,7 +49,7 @@ static void seal_segment(struct image *image, uint32_t *chain)
 	if (image->size < sizeof(*header))
 		return;
 	header->previous_crc = *chain ?: header->previous_crc;
-	*chain = header->crc = htole32(wal_crc(~0U, header, offsetof(struct wal_segment, crc)));
+	*chain = header->crc = htole32(crc32c(~0U, header, offsetof(struct wal_segment, crc)));
 	seed = wal_salt_seed(header->salt);
 	image_spot(image, 0);
 	for (at = WAL_BLOCK; at + sizeof(*batch) <= image->size; at = wal_blocks(records)) {
@@ -57,7 +58,7 @@ static void seal_segment(struct image *image, uint32_t *chain)
 		if (batch->sequence != header->sequence)
 			return;
 		batch->previous_crc = *chain;
-		*chain = batch->crc = htole32(wal_crc(seed, &batch->length, sizeof(*batch) - start));
+		*chain = batch->crc = htole32(crc32c(seed, &batch->length, sizeof(*batch) - start));
 		image_spot(image, at);
 		records = at + sizeof(*batch) + le32toh(batch->length);
 		seal_records(image, at + sizeof(*batch), MIN(records, image->size), seed);
@@ -72,7 +73,7 @@ static void seal_end(struct image *image, uint32_t seed)
 
 	if (image->size < sizeof(crc))
 		return;
-	crc = htole32(wal_crc(seed, image->bytes, image->size - sizeof(crc)));
+	crc = htole32(crc32c(seed, image->bytes, image->size - sizeof(crc)));
 	memcpy(image->bytes + image->size - sizeof(crc), &crc, sizeof(crc));
 	for (size_t at = 0; at < image->size; at += 48)
 		image_spot(image, at);

@@ -14,6 +14,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 #include "agent.h"
+#include "common/crc.h"
 #include "common/snapshot_seal.h"
 #include "kernel/configuration.h"
 #include "snapshot.h"
@@ -91,7 +92,7 @@ static void seal(struct image *file)
 
 	if (file->size < sizeof(*header))
 		return;
-	header->crc = htole32(wal_crc(~0U, header, offsetof(struct snapshot_header, crc)));
+	header->crc = htole32(crc32c(~0U, header, offsetof(struct snapshot_header, crc)));
 	image_spot(file, 0);
 	for (size_t at = sizeof(*header); at + sizeof(block) <= file->size;
 	     at += sizeof(block) + length) {
@@ -107,14 +108,14 @@ static void seal(struct image *file)
 		} else if (block.type == SNAPSHOT_DATA) {
 			blocks++;
 			total += length;
-			crc = wal_crc(crc, bytes, length);
+			crc = crc32c(crc, bytes, length);
 		} else if (block.type == SNAPSHOT_SECTION_END && length >= sizeof(struct snapshot_sum)) {
 			seal_sum(bytes, total, crc, blocks);
 		} else if (block.type == SNAPSHOT_END && length >= sizeof(struct snapshot_sum)) {
-			seal_sum(bytes, at, wal_crc(~0U, file->bytes, at), sections);
+			seal_sum(bytes, at, crc32c(~0U, file->bytes, at), sections);
 		}
-		block.crc = htole32(wal_crc(le32toh(header->crc), file->bytes + at + sizeof(block.crc),
-					    sizeof(block) - sizeof(block.crc) + length));
+		block.crc = htole32(crc32c(le32toh(header->crc), file->bytes + at + sizeof(block.crc),
+					   sizeof(block) - sizeof(block.crc) + length));
 		memcpy(file->bytes + at, &block, sizeof(block));
 		image_spot(file, at);
 		if (block.type == SNAPSHOT_END)

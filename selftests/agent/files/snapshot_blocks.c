@@ -6,8 +6,9 @@
 #include <endian.h>
 #include <regex.h>
 #include <string.h>
+#include "common/crc.h"
 #include "snapshot.h"
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 
 #define NAME	"blocks"
 #define LETTERS	"0CSDEZ6"	/* by enum snapshot_type */
@@ -47,7 +48,7 @@ static uint32_t payload_make(union payload *payload, uint8_t type, struct builde
 		return sizeof(payload->sum);
 	case SNAPSHOT_END:
 		payload->sum = (struct snapshot_sum){
-			htole64(file->size), htole32(wal_crc(~0U, file->bytes, file->size)),
+			htole64(file->size), htole32(crc32c(~0U, file->bytes, file->size)),
 			htole32(builder->sections),
 		};
 		return sizeof(payload->sum);
@@ -90,11 +91,11 @@ static void block_add(struct builder *builder, uint8_t type, bool bent, struct i
 	if (type == SNAPSHOT_DATA) {
 		builder->bytes += length;
 		builder->blocks++;
-		builder->crc = wal_crc(builder->crc, &payload, length);
+		builder->crc = crc32c(builder->crc, &payload, length);
 	}
 	block.length = htole32(length);
-	crc = wal_crc(builder->seed, (uint8_t *)&block + sizeof(crc), sizeof(block) - sizeof(crc));
-	block.crc = htole32(wal_crc(crc, &payload, length));
+	crc = crc32c(builder->seed, (uint8_t *)&block + sizeof(crc), sizeof(block) - sizeof(crc));
+	block.crc = htole32(crc32c(crc, &payload, length));
 	image_append(&builder->file, &block, sizeof(block));
 	image_append(&builder->file, &payload, length);
 }
@@ -140,7 +141,7 @@ void blocks_check(struct input *in)
 	builder.valid = !regexec(&grammar, order, 0, NULL, 0);
 	bent = builder.valid && choose(in, 4) ? choose(in, strlen(order)) : SIZE_MAX;
 	memcpy(header.magic, SNAPSHOT_MAGIC, sizeof(header.magic));
-	builder.seed = wal_crc(~0U, &header, offsetof(struct snapshot_header, crc));
+	builder.seed = crc32c(~0U, &header, offsetof(struct snapshot_header, crc));
 	header.crc = htole32(builder.seed);
 	image_append(&builder.file, &header, sizeof(header));
 	for (size_t i = 0; order[i]; i++)

@@ -18,7 +18,6 @@
 #include "gateway/etcd/migrate/target.h"
 #include "gateway/etcd/migrate/v2.h"
 #include "gateway/store/space.h"
-#include "base/progress.h"
 #include "../../kmod/fuzz/text.h"
 
 #define PREFIX	 "etcd/"
@@ -120,14 +119,6 @@ void show_progress(uint64_t done, uint64_t total)
 const char *show_bytes(struct bytes bytes)
 {
 	return "";
-}
-
-void progress_step(enum work work, uint64_t done, uint64_t total)
-{
-}
-
-void progress_end(enum work work)
-{
 }
 
 int scratch_open(void)

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <sys/stat.h>
+#include "common/crc.h"
 #include "history.h"
 #include "sync/repair/bound.h"
 #include "storage/repair/mend.h"
@@ -682,7 +683,7 @@ static void nor_is_one_that_a_longer_batch_hides(void **state)
 	at = one->wal.last.offset;
 	assert_int_equal(pread(fd, &batch, sizeof(batch), at), sizeof(batch));
 	batch.length = htole32(SEGMENT - at - sizeof(batch));
-	batch.crc = htole32(wal_crc(one->wal.seed, (uint8_t *)&batch + start, sizeof(batch) - start));
+	batch.crc = htole32(crc32c(one->wal.seed, (uint8_t *)&batch + start, sizeof(batch) - start));
 	assert_int_equal(pwrite(fd, &batch, sizeof(batch), at), sizeof(batch));
 	close(fd);
 	assert_true(ends_despite_later_writes(SEGMENT / WAL_BLOCK));

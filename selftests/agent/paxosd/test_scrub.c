@@ -6,7 +6,7 @@
 #include "kernel/group.h"
 #include "storage/repair/mend.h"
 #include "storage/repair/scan.h"
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 #include "../../seed.h"
 
 #define HISTORIES	10

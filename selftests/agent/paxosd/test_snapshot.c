@@ -15,10 +15,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "common/crc.h"
 #include "forget.h"
 #include "disk.h"
 #include "kernel/configuration.h"
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 #include "offline/request.h"
 #include "offline/restore.h"
 #include "storage/snapshot/store.h"
@@ -229,8 +230,8 @@ static void another_version_is_refused(void **state)
 
 	header = (void *)bytes;
 	header->version = htole32(SNAPSHOT_VERSION + 1);
-	header->crc = htole32(wal_crc(~0U, header,
-				      offsetof(struct snapshot_header, crc)));
+	header->crc = htole32(crc32c(~0U, header,
+				     offsetof(struct snapshot_header, crc)));
 	refused(place, bytes, size, "has version 2, and this program reads version 1");
 	free(bytes);
 }

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "common/crc.h"
 #include "wal_fixture.h"
 
 #define FILES_MAX 16
@@ -432,8 +433,8 @@ static void test_of_another_version(void **state)
 	image = take(fixture, "0000000001.wal");
 	header = (void *)image.bytes;
 	header->version = htole32(WAL_VERSION + 1);
-	header->crc = htole32(wal_crc(~0U, header,
-				      offsetof(struct wal_segment, crc)));
+	header->crc = htole32(crc32c(~0U, header,
+				     offsetof(struct wal_segment, crc)));
 	put(fixture, &image);
 	refuse(fixture, "has format 2, and this agent knows format 1");
 	free(image.bytes);
@@ -472,8 +473,8 @@ static void test_crc_is_crc32c(void **state)
 	static const uint8_t zeros[32];
 
 	(void)state;
-	assert_int_equal(~wal_crc(~0U, "123456789", 9), 0xe3069283);
-	assert_int_equal(~wal_crc(~0U, zeros, 32), 0x8a9136aa);
+	assert_int_equal(~crc32c(~0U, "123456789", 9), 0xe3069283);
+	assert_int_equal(~crc32c(~0U, zeros, 32), 0x8a9136aa);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(test_##name, setup, teardown)

@@ -10,7 +10,6 @@
 #include "kernel/configuration.h"
 #include "show.h"
 #include "storage/snapshot/file.h"
-#include "sync/snapshot/unused_store.h"
 
 #define FILE_NAME "the temporary snapshot"
 
@@ -83,7 +82,7 @@ void image_write(int fd, const struct view *source, struct api_key_value **pairs
 		.slot = source->revision,
 		.time = time(NULL),
 	};
-	uint8_t checkpoint[WAL_CHECKPOINT_MAX];
+	uint8_t checkpoint[SNAPSHOT_CHECKPOINT_MAX];
 	const size_t length = configuration_first_checkpoint(checkpoint, 0, 0, 0, NULL);
 	struct snapshot_writer writer;
 	struct kv_store store;

@@ -5,7 +5,7 @@ PROGRAMS += $(B)/paxos-etcd-migrate
 MIGRATE_SOURCES := $(wildcard agent/gateway/etcd/migrate/*.c) $(KV_SOURCES) \
 	$(addprefix agent/gateway/,arena buffer pool store/space etcd/api etcd/auth/messages) \
 	$(addprefix agent/gateway/etcd/grpc/,message protobuf_read protobuf_write) \
-	$(addprefix agent/paxosd/,storage/snapshot/file storage/snapshot/flush storage/wal/format \
+	$(addprefix agent/paxosd/,storage/snapshot/file storage/snapshot/flush \
 	kernel/configuration) kmod/core/config kmod/core/wire_config \
 	$(addprefix agent/common/,address config_lines daemon plain_text say scratch)
 

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
-#include "paxosd/base/progress.h"
 #include "show.h"
 
 #define EVERY_S		2
@@ -47,17 +46,6 @@ void show_progress(uint64_t done, uint64_t total)
 	shown = now();
 	if (done >= total)
 		phase = NULL;
-}
-
-/* The agent's code for snapshot files reports through these two. */
-void progress_step(enum work work, uint64_t done, uint64_t total)
-{
-	show_progress(done, total);
-}
-
-void progress_end(enum work work)
-{
-	phase = NULL;
 }
 
 const char *show_bytes(struct bytes bytes)

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdbool.h>
 #include <string.h>
+#include "common/crc.h"
 #include "common/say.h"
 #include "kernel/group.h"
 #include "membership/admission/heard.h"
@@ -22,12 +23,12 @@ static atomic_bool accepted;
 
 static uint32_t crc_of(const struct whole *whole)
 {
-	return wal_crc(0, (const uint8_t *)whole, offsetof(struct heard_file, crc));
+	return crc32c(0, (const uint8_t *)whole, offsetof(struct heard_file, crc));
 }
 
 static uint32_t crc_of_all(const struct whole *whole)
 {
-	return wal_crc(0, (const uint8_t *)whole, offsetof(struct whole, generations.crc));
+	return crc32c(0, (const uint8_t *)whole, offsetof(struct whole, generations.crc));
 }
 
 static bool read_file(struct whole *whole)

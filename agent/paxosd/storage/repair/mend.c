@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
+#include "common/crc.h"
 #include "storage/repair/mend.h"
 #include "storage/repair/swap.h"
 
@@ -273,8 +274,8 @@ int mend_stage(struct mend *mend)
 int mend_give(struct mend *mend, const struct record *record)
 {
 	/* The file may be on the same bad disk. */
-	const uint32_t crc = wal_crc(wal_crc(~0U, record, sizeof(*record)), record->value,
-				     record->length);
+	const uint32_t crc = crc32c(crc32c(~0U, record, sizeof(*record)), record->value,
+				    record->length);
 
 	if (mend_stage(mend))
 		return -1;

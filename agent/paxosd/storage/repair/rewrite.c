@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
+#include "common/crc.h"
 #include "kernel/configuration.h"
 #include "storage/repair/mend.h"
 #include "storage/repair/swap.h"
@@ -106,7 +107,7 @@ static bool unspool(struct mend *mend, uint64_t slot, struct record *record, uin
 		    record->length > PAXOS_NL_VALUE_MAX ||
 		    fread(bytes, 1, record->length, mend->spool) != record->length ||
 		    !fread(&crc, sizeof(crc), 1, mend->spool) ||
-		    crc != wal_crc(wal_crc(~0U, record, sizeof(*record)), bytes, record->length))
+		    crc != crc32c(crc32c(~0U, record, sizeof(*record)), bytes, record->length))
 			return false;
 	} while (record->slot < slot);
 	record->value = bytes;

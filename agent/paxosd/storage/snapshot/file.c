@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "base/progress.h"
+#include "common/crc.h"
 #include "common/snapshot_seal.h"
 #include "storage/snapshot/file.h"
 #include "storage/snapshot/flush.h"
@@ -55,7 +55,7 @@ static int write_all(struct snapshot_writer *writer, const void *bytes,
 	const uint8_t *at = bytes;
 	ssize_t n;
 
-	writer->total = wal_crc(writer->total, bytes, length);
+	writer->total = crc32c(writer->total, bytes, length);
 	for (; length; at += n, length -= n) {
 		n = pwrite(writer->fd, at, length, writer->at);
 		if (n < 0 && errno == EINTR) {
@@ -78,9 +78,9 @@ static uint32_t block_crc(uint32_t seed, const struct snapshot_block *block,
 	const size_t start = offsetof(struct snapshot_block, length);
 	uint32_t crc;
 
-	crc = wal_crc(seed, (const uint8_t *)block + start,
-		      sizeof(*block) - start);
-	return wal_crc(crc, bytes, le32toh(block->length));
+	crc = crc32c(seed, (const uint8_t *)block + start,
+		     sizeof(*block) - start);
+	return crc32c(crc, bytes, le32toh(block->length));
 }
 
 static int put_block(struct snapshot_writer *writer, uint8_t type,
@@ -115,10 +115,10 @@ int snapshot_begin(struct snapshot_writer *writer, int fd,
 	writer->about = *about;
 	writer->total = ~0U;
 	memcpy(header.cluster, about->cluster, sizeof(header.cluster));
-	writer->seed = wal_crc(~0U, &header,
-			       offsetof(struct snapshot_header, crc));
+	writer->seed = crc32c(~0U, &header,
+			      offsetof(struct snapshot_header, crc));
 	header.crc = htole32(writer->seed);
-	if (length > WAL_CHECKPOINT_MAX)
+	if (length > SNAPSHOT_CHECKPOINT_MAX)
 		return cannot(writer, "its checkpoint is too large");
 	return write_all(writer, &header, sizeof(header)) ?:
 	       put_block(writer, SNAPSHOT_CHECKPOINT, checkpoint, length);
@@ -165,7 +165,7 @@ int snapshot_bytes(struct snapshot_writer *writer, const void *bytes,
 	if (!length)
 		return 0;
 	writer->section_length += length;
-	writer->section_crc = wal_crc(writer->section_crc, bytes, length);
+	writer->section_crc = crc32c(writer->section_crc, bytes, length);
 	writer->section_blocks++;
 	return put_block(writer, SNAPSHOT_DATA, bytes, length);
 }
@@ -279,11 +279,11 @@ static int read_header(struct snapshot_reader *reader)
 		return wrong(reader, offsetof(struct snapshot_header, version),
 			     "it has version %u, and this program reads version %u",
 			     le32toh(header.version), SNAPSHOT_VERSION);
-	reader->seed = wal_crc(~0U, &header,
-			       offsetof(struct snapshot_header, crc));
+	reader->seed = crc32c(~0U, &header,
+			      offsetof(struct snapshot_header, crc));
 	if (le32toh(header.crc) != reader->seed)
 		return wrong(reader, 0, "the header is damaged");
-	reader->total = wal_crc(~0U, &header, sizeof(header));
+	reader->total = crc32c(~0U, &header, sizeof(header));
 	memcpy(about->cluster, header.cluster, sizeof(about->cluster));
 	about->group = le32toh(header.group);
 	about->slot = le64toh(header.slot);
@@ -338,7 +338,7 @@ static bool in_order(const struct snapshot_reader *reader, uint8_t type,
 {
 	switch (type) {
 	case SNAPSHOT_CHECKPOINT:
-		return !reader->type && length <= WAL_CHECKPOINT_MAX;
+		return !reader->type && length <= SNAPSHOT_CHECKPOINT_MAX;
 	case SNAPSHOT_SECTION:
 		return reader->type && !reader->inside &&
 		       reader->sections < SNAPSHOT_SECTIONS_MAX &&
@@ -426,8 +426,8 @@ int snapshot_read(struct snapshot_reader *reader)
 		return wrong(reader, start, "a block is damaged");
 	if (!in_order(reader, block.type, length))
 		return wrong(reader, start, "a block is out of place");
-	reader->total = wal_crc(wal_crc(total, &block, sizeof(block)),
-				reader->bytes, length);
+	reader->total = crc32c(crc32c(total, &block, sizeof(block)),
+			       reader->bytes, length);
 	reader->type = block.type;
 	reader->mark = block.mark;
 	reader->length = length;
@@ -436,8 +436,8 @@ int snapshot_read(struct snapshot_reader *reader)
 		return begin_section(reader, start);
 	case SNAPSHOT_DATA:
 		reader->section_length += length;
-		reader->section_crc = wal_crc(reader->section_crc,
-					      reader->bytes, length);
+		reader->section_crc = crc32c(reader->section_crc,
+					     reader->bytes, length);
 		reader->section_blocks++;
 		return 1;
 	case SNAPSHOT_SECTION_END:
@@ -446,62 +446,4 @@ int snapshot_read(struct snapshot_reader *reader)
 		return end_all(reader, start, total);
 	}
 	return 1;
-}
-
-static void note(struct snapshot_content *content,
-		 const struct snapshot_reader *reader)
-{
-	if (reader->type == SNAPSHOT_CHECKPOINT) {
-		content->checkpoint_length = reader->length;
-		memcpy(content->checkpoint, reader->bytes, reader->length);
-	}
-	if (reader->type != SNAPSHOT_SECTION_END)
-		return;
-	strcpy(content->sections[content->n].name, reader->name);
-	content->sections[content->n].length = reader->section_length;
-	content->sections[content->n].crc = ~reader->section_crc;
-	content->n++;
-}
-
-/* Takes over @fd, like begin_reading(). */
-static int verify_file(int fd, const char *path, bool backup,
-		       struct snapshot_content *content, char *error, size_t size)
-{
-	struct snapshot_reader reader;
-	int result;
-
-	memset(content, 0, sizeof(*content));
-	result = begin_reading(&reader, fd, path, backup);
-	content->about = reader.about;
-	while (!result) {
-		result = snapshot_read(&reader);
-		if (result <= 0)
-			break;
-		note(content, &reader);
-		progress_step(WORK_VERIFY_SNAPSHOT, reader.at, reader.size);
-		result = 0;
-	}
-	progress_end(WORK_VERIFY_SNAPSHOT);
-	content->size = reader.at;
-	content->mark = reader.mark;
-	if (result)
-		snprintf(error, size, "%s", reader.error);
-	if (reader.fd >= 0)
-		posix_fadvise(reader.fd, 0, 0, POSIX_FADV_DONTNEED);
-	snapshot_close(&reader);
-	return result;
-}
-
-int snapshot_verify(int directory, const char *path,
-		    struct snapshot_content *content, char *error, size_t size)
-{
-	return verify_file(openat(directory, path, O_RDONLY | O_CLOEXEC), path,
-			   false, content, error, size);
-}
-
-int snapshot_verify_fd(int fd, const char *name,
-		       struct snapshot_content *content, char *error, size_t size)
-{
-	return verify_file(fcntl(fd, F_DUPFD_CLOEXEC, 0), name, true, content,
-			   error, size);
 }

@@ -21,14 +21,17 @@
  * whole is damage, and is told with the offset.
  */
 
+#include <limits.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <linux/paxos.h>
 #include "common/snapshot_end.h"
-#include "storage/wal/wal.h"
 
 #define SNAPSHOT_VERSION	1
 #define SNAPSHOT_BYTES_MAX	PAXOS_NL_VALUE_MAX	/* of a block */
+#define SNAPSHOT_CHECKPOINT_MAX	(SNAPSHOT_BYTES_MAX - 24)
+#define SNAPSHOT_FAULT_SIZE	(PATH_MAX + 512)
 #define SNAPSHOT_LARGE		(64 << 20)	/* takes seconds, or minutes */
 #define SNAPSHOT_NAME_MAX	15
 #define SNAPSHOT_SECTIONS_MAX	64
@@ -38,6 +41,7 @@
 #define SNAPSHOT_DAMAGED	"damaged.snapshot"	/* the last one that was */
 #define SNAPSHOT_DAMAGED_TOO	"damaged-2.snapshot"	/* while that one is missed */
 #define SNAPSHOT_FETCHED	"snapshot.fetched"	/* being got */
+#define STORE_NAME		"kv"			/* of the store's section */
 
 /**
  * struct snapshot_header - at the start
@@ -122,7 +126,7 @@ struct snapshot_writer {
 	uint32_t section_blocks;
 	uint32_t sections;
 	struct snapshot_about about;
-	char error[WAL_ERROR_SIZE];
+	char error[SNAPSHOT_FAULT_SIZE];
 };
 
 /*
@@ -178,7 +182,7 @@ struct snapshot_reader {
 	uint8_t type, mark;
 	uint32_t length;
 	uint8_t *bytes;
-	char error[WAL_ERROR_SIZE];
+	char error[SNAPSHOT_FAULT_SIZE];
 };
 
 /*
@@ -189,36 +193,10 @@ struct snapshot_reader {
  */
 int snapshot_open(struct snapshot_reader *reader, int directory,
 		  const char *path);
+/* For a backup: a seekable file that stays the caller's. Its seal is not checked. */
+int snapshot_open_fd(struct snapshot_reader *reader, int fd, const char *name);
 int snapshot_read(struct snapshot_reader *reader);
 void snapshot_close(struct snapshot_reader *reader);
-
-/* What a whole file holds. @mark: SNAPSHOT_STALE and SNAPSHOT_RESCUED. */
-struct snapshot_content {
-	struct snapshot_about about;
-	uint64_t size;
-	uint8_t mark;
-	unsigned int n;
-	struct {
-		char name[SNAPSHOT_NAME_MAX + 1];
-		uint64_t length;
-		uint32_t crc;
-	} sections[SNAPSHOT_SECTIONS_MAX];
-	uint32_t checkpoint_length;
-	uint8_t checkpoint[WAL_CHECKPOINT_MAX];
-};
-
-/* Read and verify all. 0, or -1 with a sentence in @error. */
-int snapshot_verify(int directory, const char *path,
-		    struct snapshot_content *content, char *error,
-		    size_t size);
-
-/*
- * The same for a backup: a seekable file that stays the caller's, and may have a seal,
- * which these do not check. @name is for errors.
- */
-int snapshot_open_fd(struct snapshot_reader *reader, int fd, const char *name);
-int snapshot_verify_fd(int fd, const char *name,
-		       struct snapshot_content *content, char *error, size_t size);
 
 char *snapshot_file_name(char name[SNAPSHOT_FILE_SIZE], uint64_t slot);
 /* The slot of a file of that name; 0: it is no snapshot's. */

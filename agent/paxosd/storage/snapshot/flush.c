@@ -6,7 +6,6 @@
 #include "storage/snapshot/file.h"
 #include "storage/snapshot/flush.h"
 
-#define LOG_RESERVE	(4ULL * WAL_SEGMENT_SIZE)
 /* ext4 counts up to so many reserved clusters as free, although not even root gets them. */
 #define UNUSABLE_BLOCKS	4096
 
@@ -24,7 +23,7 @@ uint64_t flush_room(int fd)
 
 bool flush_has_room(int fd, uint64_t more)
 {
-	return flush_room(fd) >= more + LOG_RESERVE;
+	return flush_room(fd) >= more + FLUSH_LOG_RESERVE;
 }
 
 int flush_behind(int fd, uint64_t end, uint64_t length)

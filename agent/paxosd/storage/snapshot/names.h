@@ -5,7 +5,7 @@
 /* A set of names of kernel subsystems, in the order in which they were added. */
 
 #include <stdbool.h>
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 
 struct names {
 	unsigned int n;

@@ -17,7 +17,7 @@
 #include "common/say.h"
 #include "common/scratch.h"
 #include "common/snapshot_seal.h"
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 #include "storage/snapshot/source.h"
 
 const char *source_name(const char *path)

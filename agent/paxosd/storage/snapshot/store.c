@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 #include "storage/snapshot/store.h"
 
 static int newest_first(const void *a, const void *b)

@@ -8,7 +8,7 @@
  * sections still checks every block. For any thread.
  */
 
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 
 /* Like snapshot_verify(), for the file of @slot, unless it has not changed since. */
 int verified_get(int directory, uint64_t slot, struct snapshot_content *content,

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
+#include "common/crc.h"
 #include "storage/wal/chosen.h"
 
 __attribute__((format(printf, 2, 3)))
@@ -140,7 +141,7 @@ static int enter_segment(struct wal_chosen *chosen, uint64_t sequence,
 	if (memcmp(header.magic, WAL_MAGIC, sizeof(header.magic)) ||
 	    le64toh(header.sequence) != sequence ||
 	    le32toh(header.crc) !=
-	    wal_crc(~0U, &header, offsetof(struct wal_segment, crc)))
+	    crc32c(~0U, &header, offsetof(struct wal_segment, crc)))
 		return wrong(chosen,
 			     "the segment header is not valid any more");
 	chosen->seed = wal_salt_seed(header.salt);

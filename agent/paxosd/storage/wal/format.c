@@ -2,17 +2,11 @@
 /* Batches and records as they are on the disk; their format is in wal.h. */
 
 #include <endian.h>
-#include <isa-l/crc.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include "common/crc.h"
 #include "storage/wal/wal.h"
-
-/* CRC32C without the inversion at the end; start with ~0 or a seed. */
-uint32_t wal_crc(uint32_t seed, const void *bytes, size_t length)
-{
-	return crc32_iscsi((unsigned char *)(uintptr_t)bytes, length, seed);
-}
 
 char *wal_cluster_name(char name[WAL_CLUSTER_NAME_SIZE],
 		       const uint8_t cluster[PAXOS_CLUSTER_SIZE])
@@ -36,7 +30,7 @@ const struct wal_batch *wal_batch_at(const uint8_t *at, size_t size,
 	    le64toh(batch->sequence) != sequence ||
 	    le64toh(batch->offset) != offset ||
 	    le32toh(batch->crc) !=
-	    wal_crc(seed, at + start, sizeof(*batch) - start))
+	    crc32c(seed, at + start, sizeof(*batch) - start))
 		return NULL;
 	return batch;
 }
@@ -53,7 +47,7 @@ const struct wal_record *wal_record_at(const uint8_t *at, const uint8_t *end,
 		return NULL;
 	size = sizeof(*record) + wal_padded(le32toh(record->length));
 	if ((size_t)(end - at) < size ||
-	    le32toh(record->crc) != wal_crc(seed, at + start, size - start))
+	    le32toh(record->crc) != crc32c(seed, at + start, size - start))
 		return NULL;
 	return record;
 }
@@ -74,7 +68,7 @@ void wal_decode(struct record *record, const struct wal_record *disk)
 
 static uint32_t trailer_crc(const struct wal_trailer *trailer, uint64_t end, uint32_t seed)
 {
-	return wal_crc(seed ^ end, &trailer->begin, sizeof(*trailer) - sizeof(trailer->crc));
+	return crc32c(seed ^ end, &trailer->begin, sizeof(*trailer) - sizeof(trailer->crc));
 }
 
 const struct wal_trailer *wal_trailer_at(const uint8_t *segment, uint64_t end, uint32_t seed)

@@ -18,6 +18,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "common/crc.h"
 #include "storage/wal/segment.h"
 #include "storage/wal/wal.h"
 
@@ -243,7 +244,7 @@ static int check_identity(struct wal *wal, const struct segment *segment)
 bool segment_has_header(const struct wal_segment *header)
 {
 	return !memcmp(header->magic, WAL_MAGIC, sizeof(header->magic)) &&
-	       le32toh(header->crc) == wal_crc(~0U, header, offsetof(struct wal_segment, crc));
+	       le32toh(header->crc) == crc32c(~0U, header, offsetof(struct wal_segment, crc));
 }
 
 int segment_check(struct wal *wal, struct segment *segment)

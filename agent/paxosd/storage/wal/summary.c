@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "common/crc.h"
 #include "storage/wal/segment.h"
 #include "storage/wal/summary.h"
 
@@ -137,7 +138,7 @@ static int summary_write(const struct wal *wal, uint8_t *bytes, size_t size)
 
 	if (read_salt(wal, le64toh(head->last), &head->salt))
 		return -1;
-	crc = htole32(wal_crc(~0U, bytes, size - sizeof(crc)));
+	crc = htole32(crc32c(~0U, bytes, size - sizeof(crc)));
 	memcpy(bytes + size - sizeof(crc), &crc, sizeof(crc));
 	fd = openat(wal->directory, WAL_SUMMARY_NEW,
 		    O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
@@ -198,7 +199,7 @@ static uint8_t *summary_read(const struct wal *wal, struct cursor *cursor)
 	if (bytes && pread(fd, bytes, status.st_size, 0) == status.st_size) {
 		*cursor = (struct cursor){ bytes, status.st_size - sizeof(crc) };
 		memcpy(&crc, bytes + cursor->left, sizeof(crc));
-		if (le32toh(crc) == wal_crc(~0U, bytes, cursor->left)) {
+		if (le32toh(crc) == crc32c(~0U, bytes, cursor->left)) {
 			close(fd);
 			return bytes;
 		}

@@ -29,6 +29,7 @@
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
+#include "common/crc.h"
 #include "storage/wal/file.h"
 #include "storage/wal/index.h"
 #include "storage/wal/trim.h"
@@ -48,7 +49,7 @@ int wal_wrong(struct wal *wal, const char *format, ...)
 
 uint32_t wal_salt_seed(__le64 salt)
 {
-	return wal_crc(~0U, &salt, sizeof(salt));
+	return crc32c(~0U, &salt, sizeof(salt));
 }
 
 char *wal_segment_name(char name[WAL_NAME_SIZE], uint64_t sequence)
@@ -63,10 +64,10 @@ uint32_t wal_durable_crc(const struct wal *wal,
 	const __le32 group = htole32(wal->identity.group);
 	uint32_t crc;
 
-	crc = wal_crc(~0U, wal->identity.cluster, PAXOS_CLUSTER_SIZE);
-	crc = wal_crc(crc, &group, sizeof(group));
-	crc = wal_crc(crc, &wal->identity.member, 1);
-	return wal_crc(crc, durable, offsetof(struct wal_durable, crc));
+	crc = crc32c(~0U, wal->identity.cluster, PAXOS_CLUSTER_SIZE);
+	crc = crc32c(crc, &group, sizeof(group));
+	crc = crc32c(crc, &wal->identity.member, 1);
+	return crc32c(crc, durable, offsetof(struct wal_durable, crc));
 }
 
 void wal_init(struct wal *wal, const struct wal_identity *identity,
@@ -167,8 +168,8 @@ static void fill_segment(struct wal *wal, struct wal_segment *header)
 	header->previous_end = htole64(wal->end.offset);
 	header->lsn = htole64(wal->end.lsn);
 	randombytes_buf(&header->salt, sizeof(header->salt));
-	header->crc = htole32(wal_crc(~0U, header,
-				      offsetof(struct wal_segment, crc)));
+	header->crc = htole32(crc32c(~0U, header,
+				     offsetof(struct wal_segment, crc)));
 }
 
 /*
@@ -428,8 +429,8 @@ static void seal_batch(struct wal *wal, uint64_t sequence, uint64_t offset,
 	for (at += sizeof(*batch); at < end; at += size) {
 		record = (void *)at;
 		size = sizeof(*record) + wal_padded(le32toh(record->length));
-		record->crc = htole32(wal_crc(wal->seed, at + start,
-					      size - start));
+		record->crc = htole32(crc32c(wal->seed, at + start,
+					     size - start));
 	}
 	pad_batch(wal);
 	end_batch(wal, offset);
@@ -442,8 +443,8 @@ static void seal_batch(struct wal *wal, uint64_t sequence, uint64_t offset,
 	batch->lsn = htole64(wal->end.lsn);
 	batch->previous_crc = htole32(previous_crc);
 	start = offsetof(struct wal_batch, length);
-	batch->crc = htole32(wal_crc(wal->seed, (uint8_t *)batch + start,
-				     sizeof(*batch) - start));
+	batch->crc = htole32(crc32c(wal->seed, (uint8_t *)batch + start,
+				    sizeof(*batch) - start));
 }
 
 static int commit_here(struct wal *wal)

@@ -529,7 +529,6 @@ __attribute__((format(printf, 2, 3)))
 int wal_wrong(struct wal *wal, const char *format, ...);
 int wal_failed(struct wal *wal, const char *what);
 void wal_note(struct wal *wal, const struct record *record);
-uint32_t wal_crc(uint32_t seed, const void *bytes, size_t length);
 uint32_t wal_salt_seed(__le64 salt);
 char *wal_segment_name(char name[WAL_NAME_SIZE], uint64_t sequence);
 uint32_t wal_durable_crc(const struct wal *wal,

@@ -10,7 +10,7 @@
 #include <unistd.h>
 #include "common/say.h"
 #include "peer/server.h"
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 #include "storage/snapshot/raw.h"
 #include "storage/snapshot/store.h"
 #include "storage/wal/chosen.h"

@@ -8,7 +8,7 @@
  * other may have used.
  */
 
-#include "storage/snapshot/file.h"
+#include "storage/snapshot/content.h"
 
 /* Slots below this have at most 14 digits. Earlier releases moved to longer ones. */
 #define ADVANCE_SHORT_SLOTS	100000000000000ULL

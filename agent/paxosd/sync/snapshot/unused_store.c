@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 #include "base/wait.h"
+#include "common/crc.h"
 #include "sync/replica.h"
 #include "sync/snapshot/unused_store.h"
 
@@ -23,7 +24,7 @@ bool unused_store_is(const struct snapshot_content *content, unsigned int i)
 {
 	return !strcmp(content->sections[i].name, STORE_NAME) &&
 	       content->sections[i].length == sizeof(image) &&
-	       content->sections[i].crc == ~wal_crc(~0U, image, sizeof(image));
+	       content->sections[i].crc == ~crc32c(~0U, image, sizeof(image));
 }
 
 bool unused_store_so_far(const struct snapshot *snapshot)

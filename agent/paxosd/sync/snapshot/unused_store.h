@@ -13,8 +13,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define STORE_NAME	"kv"
-
 struct snapshot;
 struct snapshot_content;
 struct snapshot_writer;
