@@ -5,8 +5,9 @@ VERSION := $(shell sed -n 's/^PAXOS_VERSION := //p' Kbuild)
 B ?= build
 V ?= 0
 CC ?= gcc
-# For a cross build, set CC and PKG_CONFIG. The compiler links, and knows its own objcopy.
+# For a cross build, set CC and PKG_CONFIG. The compiler links, and knows its own objcopy and ar.
 OBJCOPY ?= $(shell $(CC) -print-prog-name=objcopy)
+ARCHIVER ?= $(shell $(CC) -print-prog-name=ar)
 PKG_CONFIG ?= pkg-config
 PREFIX ?= /usr
 SYSCONFDIR ?= /etc
@@ -48,9 +49,11 @@ SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all \
 
 # A source is compiled twice at most, for all programs together: as it is shipped in
 # build/fast, and under ASan and UBSan in build/safe. These name the objects of sources,
-# with or without .c, or of patterns.
-fast = $(patsubst %,$(B)/fast/%.o,$(basename $(1)))
-safe = $(patsubst %,$(B)/safe/%.o,$(basename $(1)))
+# with or without .c, or of patterns, and the archives of libraries such as agent/base.a.
+objects = $(addprefix $(B)/$(1)/,$(addsuffix .o,$(basename $(filter-out %.a,$(2)))) \
+	$(filter %.a,$(2)))
+fast = $(call objects,fast,$(1))
+safe = $(call objects,safe,$(1))
 both = $(call fast,$(1)) $(call safe,$(1))
 # Rooms change these for their objects: USER_CFLAGS or CORE_CFLAGS, and what is added.
 BASE_CFLAGS = $(USER_CFLAGS)
@@ -61,13 +64,20 @@ define compile
 @mkdir -p $(@D)
 $(call say,CC,$@)$(CC) $(BASE_CFLAGS) $(MORE_CFLAGS) $(1) -MMD -MP -c -o $@ $<
 endef
+# Archives come last, so a test's own function replaces a library's.
+inputs = $(filter-out %.a,$(1)) -Wl,--start-group $(filter %.a,$(1)) -Wl,--end-group
 define link
 @mkdir -p $(@D)
-$(call say,LD,$@)$(CC) $(CFLAGS) -o $@ $^ $(1)
+$(call say,LD,$@)$(CC) $(CFLAGS) -o $@ $(call inputs,$^) $(1)
 endef
 link_safe = $(call link,$(SANITIZE) $(1))
 # Calls of these functions go to the test's __wrap_ ones.
 wrap = $(1:%=-Wl,--wrap=%)
+# $(call library,ARCHIVE,SOURCES). It depends on their directories, to notice a deleted source.
+library = $(foreach kind,fast safe system, \
+	$(eval $(call objects,$(kind),$(1)): $(call objects,$(kind),$(2)) $(sort $(dir $(2)))))
+$(B)/%.a:
+	$(call say,AR,$@)rm -f $@ && $(ARCHIVER) rcsT $@ $(filter %.o,$^)
 
 CORE_SOURCES := $(wildcard kmod/core/*.c)
 KV_SOURCES := $(wildcard kmod/kv/core/*.c)
@@ -162,8 +172,10 @@ agent = $(wildcard agent/*/$(1) agent/gateway/*/$(1))
 selftests = $(wildcard $(addsuffix /$(1),selftests/* selftests/*/* selftests/*/*/*))
 # Those of selftests/kmod come first: the others add to the fuzzers.
 KMOD_RULES := $(sort $(filter selftests/kmod/%,$(call selftests,rules.mk)))
-include agent/libraries.mk $(sort $(wildcard agent/*/rules.mk)) \
-	$(sort $(wildcard agent/gateway/*/rules.mk)) $(KMOD_RULES) \
+# In the order of agent/README.md: each uses only those before it.
+AGENT_ROOMS := lib base member snapshot resource fence paxosd paxosctl dlm failover access \
+	gateway gateway/etcd gateway/zookeeper gateway/consul migrate docs
+include agent/libraries.mk $(AGENT_ROOMS:%=agent/%/rules.mk) $(KMOD_RULES) \
 	$(sort $(filter-out $(KMOD_RULES),$(call selftests,rules.mk)))
 
 $(B)/fast/%.o: %.c Makefile
@@ -171,7 +183,7 @@ $(B)/fast/%.o: %.c Makefile
 $(B)/safe/%.o: %.c Makefile
 	$(call compile,$(SANITIZE))
 # They print the version.
-$(call both,agent/paxosctl/main agent/common/daemon): Kbuild
+$(call both,agent/paxosctl/main agent/base/daemon): Kbuild
 -include $(shell find $(B)/fast $(B)/safe -name '*.d' 2>/dev/null)
 .SUFFIXES:
 # Objects are kept, also those that only a pattern names.

@@ -10,11 +10,11 @@
 #include <linux/capability.h>
 #include <linux/paxos_kv.h>
 #include <systemd/sd-daemon.h>
-#include "common/daemon.h"
-#include "common/netlink.h"
-#include "common/say.h"
+#include "base/daemon.h"
+#include "base/say.h"
 #include "lib/borrow.h"
 #include "lib/module_missing.h"
+#include "member/netlink.h"
 
 #define NAME		"paxos-access"
 #define GROUPS_MAX	256	/* of a network namespace */

@@ -8,11 +8,11 @@
  * locks have threads of their own; so has whoever asks for the status.
  */
 
-#include "common/netlink.h"
-#include "dlm/fence/fence.h"
 #include "dlm/plock/plock.h"
-#include "dlm/store.h"
+#include "fence/fence.h"
+#include "member/netlink.h"
 #include "members.h"
+#include "resource/store.h"
 #include "settings.h"
 #include "status.h"
 #include "view.h"

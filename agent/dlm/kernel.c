@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel.h"
 
 #define CONFIG	  "/sys/kernel/config"

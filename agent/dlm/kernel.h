@@ -29,7 +29,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "common/address.h"
+#include "base/address.h"
 #include "view.h"
 
 #define KERNEL_NAME_MAX	64	/* of a lockspace */

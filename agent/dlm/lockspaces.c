@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include "common/inert.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel.h"
 #include "lockspaces.h"
+#include "resource/inert.h"
 #include "uevent.h"
 
 #define PREFIX	 "dlm/view/"

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "common/memory.h"
-#include "common/say.h"
+#include "base/memory.h"
+#include "base/say.h"
 #include "dlm.h"
 #include "fence/trial.h"
 #include "hypervisor.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
-#include "common/group_state.h"
+#include "member/group_state.h"
 #include "members.h"
 
 int members_get(struct netlink *netlink, uint32_t group,

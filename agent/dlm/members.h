@@ -7,8 +7,8 @@
  * they are.
  */
 
-#include "common/address.h"
-#include "common/netlink.h"
+#include "base/address.h"
+#include "member/netlink.h"
 #include "view.h"
 
 /**

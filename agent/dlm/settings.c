@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "common/config_table.h"
-#include "common/fence_host.h"
-#include "dlm/fence/program.h"
+#include "base/config_table.h"
+#include "fence/program.h"
+#include "resource/fence_host.h"
 #include "settings.h"
 
 #define OPTION "FenceOption"

@@ -9,12 +9,12 @@
 #include <systemd/sd-daemon.h>
 #include <time.h>
 #include <unistd.h>
-#include "common/say.h"
-#include "common/service_group.h"
-#include "common/whole_file.h"
+#include "base/say.h"
+#include "base/whole_file.h"
 #include "hypervisor.h"
 #include "kernel.h"
 #include "lockspaces.h"
+#include "member/service_group.h"
 #include "start.h"
 #include "uevent.h"
 

@@ -4,7 +4,7 @@
 
 /* From settings to a program that serves the kernel, or why not; and the end. */
 
-#include "common/daemon.h"
+#include "base/daemon.h"
 #include "dlm.h"
 
 #define START_STOPPED -1

@@ -8,9 +8,9 @@
  */
 
 #include <pthread.h>
-#include "common/control_dlm.h"
-#include "common/metrics.h"
-#include "common/netlink.h"
+#include "base/metrics.h"
+#include "member/control_dlm.h"
+#include "member/netlink.h"
 
 /**
  * struct status - the last word of the main thread, and who hands it on

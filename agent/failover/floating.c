@@ -9,7 +9,7 @@
 #include <sys/ioctl.h>
 #include <linux/paxos_address.h>
 #include "floating_link.h"
-#include "paxosctl/mapper.h"
+#include "resource/mapper.h"
 
 #define DEVICE	"/dev/" PAXOS_ADDRESS_DEVICE
 #define MODULE	"paxos_address"

@@ -13,8 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 #include <systemd/sd-daemon.h>
-#include "common/say.h"
-#include "common/whole_file.h"
+#include "base/say.h"
+#include "base/whole_file.h"
 #include "guard.h"
 #include "session.h"
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "job.h"
 #include "session.h"
 

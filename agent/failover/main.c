@@ -8,10 +8,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <systemd/sd-daemon.h>
-#include "common/config_lines.h"
-#include "common/daemon.h"
-#include "common/say.h"
-#include "common/service_group.h"
+#include "base/config_lines.h"
+#include "base/daemon.h"
+#include "base/say.h"
+#include "member/service_group.h"
 #include "service.h"
 #include "session.h"
 

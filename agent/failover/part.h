@@ -4,8 +4,8 @@
 
 /* A volume, address, unit or check of the service. */
 
-#include "common/placement.h"
 #include "job.h"
+#include "resource/placement.h"
 #include "settings.h"
 
 /* What an operation on a part found. The worst comes last. */

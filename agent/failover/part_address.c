@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Address =, through paxos_address.ko. */
-#include "common/say.h"
+#include "base/say.h"
 #include "part.h"
 #include "session.h"
 

@@ -2,7 +2,7 @@
 /* Unit =, through systemctl, which works even after D-Bus has stopped; and Check =. */
 #include <stdio.h>
 #include <stdlib.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "guard.h"
 #include "part.h"
 #include "session.h"

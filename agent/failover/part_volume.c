@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "block.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "part.h"
+#include "resource/block.h"
 #include "session.h"
 
 #define NO_QUORUM	2

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <sys/file.h>
 #include <unistd.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "part.h"
 #include "session.h"
 

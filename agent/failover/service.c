@@ -3,12 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
-#include "common/daemon.h"
-#include "common/say.h"
-#include "common/whole_file.h"
+#include "base/daemon.h"
+#include "base/say.h"
+#include "base/whole_file.h"
 #include "guard.h"
 #include "part.h"
-#include "reset.h"
+#include "resource/reset.h"
 #include "service.h"
 #include "session.h"
 

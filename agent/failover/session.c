@@ -6,8 +6,8 @@
 #include <time.h>
 #include <unistd.h>
 #include <systemd/sd-daemon.h>
-#include "common/group_state.h"
-#include "common/say.h"
+#include "base/say.h"
+#include "member/group_state.h"
 #include "session.h"
 
 #define TURN_MS		1000

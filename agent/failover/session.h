@@ -7,9 +7,9 @@
  * sequential, and does all of its waiting in session_wait(). Times are in ms.
  */
 
-#include "common/inert.h"
-#include "common/netlink.h"
-#include "presence.h"
+#include "member/netlink.h"
+#include "resource/inert.h"
+#include "resource/presence.h"
 
 /**
  * struct session - there is one

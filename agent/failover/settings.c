@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <sys/stat.h>
 #include <sodium.h>
-#include "common/config_table.h"
-#include "common/placement.h"
+#include "base/config_table.h"
+#include "resource/placement.h"
 #include "settings.h"
 
 #define HOUR_MS		3600000

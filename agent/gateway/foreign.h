@@ -4,7 +4,7 @@
 
 /* Recognizes the configuration of the service that a gateway replaces, and says what to write. */
 
-#include "common/config_lines.h"
+#include "base/config_lines.h"
 
 #define FOREIGN_PAXOSD	 "see paxosd.conf(5)"
 #define FOREIGN_UNNEEDED "not needed"

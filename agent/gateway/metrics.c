@@ -3,7 +3,7 @@
 
 #include <string.h>
 #include <time.h>
-#include "common/metrics.h"
+#include "base/metrics.h"
 #include "dialect.h"
 #include "gateway/net/probation.h"
 #include "gateway/net/wire.h"

@@ -5,7 +5,7 @@
 #include <sys/resource.h>
 #include <time.h>
 #include <unistd.h>
-#include "common/metrics.h"
+#include "base/metrics.h"
 #include "metrics.h"
 
 static double seconds_of(clockid_t clock)

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <time.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "refusal.h"
 
 #define QUIET_S 60

@@ -6,7 +6,7 @@
  */
 #include <string.h>
 #include "lib/paxosclient.h"
-#include "view.h"
+#include "paxosctl/cli/view.h"
 
 #define KEYS_MAX 200	/* that are offered */
 

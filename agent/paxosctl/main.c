@@ -3,8 +3,8 @@
 
 #include <signal.h>
 #include <string.h>
-#include "command.h"
-#include "print.h"
+#include "paxosctl/cli/command.h"
+#include "paxosctl/cli/print.h"
 
 static void no_command(int argc, char **argv)
 {

@@ -10,15 +10,15 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 #include "agent.h"
-#include "base/systemd.h"
-#include "common/daemon.h"
-#include "common/memory.h"
-#include "common/mutex.h"
-#include "common/say.h"
+#include "base/daemon.h"
+#include "base/memory.h"
+#include "base/mutex.h"
+#include "base/say.h"
 #include "kernel/grants.h"
 #include "kernel/group.h"
 #include "membership/admission/heard.h"
 #include "reload.h"
+#include "runtime/systemd.h"
 #include "succession.h"
 
 #define HAND_OVER_MS 2000

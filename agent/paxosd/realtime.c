@@ -22,8 +22,8 @@
 #include <time.h>
 #include <unistd.h>
 #include "agent.h"
-#include "base/ioprio.h"
-#include "base/wait.h"
+#include "runtime/ioprio.h"
+#include "runtime/wait.h"
 
 #define SLICE_NS	25000000	/* of CPU time, between two checks of a thread */
 #define PERIOD_MS	1000		/* for which a demoted thread must keep to its share */

@@ -7,13 +7,13 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 #include "agent.h"
-#include "base/systemd.h"
-#include "base/warnings.h"
-#include "common/config_lines.h"
-#include "common/wrong.h"
+#include "base/config_lines.h"
+#include "base/wrong.h"
 #include "kernel/grants.h"
 #include "kernel/members.h"
 #include "reload.h"
+#include "runtime/systemd.h"
+#include "runtime/warnings.h"
 
 static int read_again(char *error, size_t size)
 {

@@ -6,10 +6,10 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 #include "agent.h"
-#include "base/systemd.h"
-#include "base/wait.h"
 #include "peer/keys.h"
 #include "peer/route.h"
+#include "runtime/systemd.h"
+#include "runtime/wait.h"
 #include "standby.h"
 #include "storage/evidence.h"
 

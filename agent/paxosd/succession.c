@@ -2,13 +2,13 @@
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include "agent.h"
-#include "base/systemd.h"
-#include "base/wait.h"
-#include "heart.h"
+#include "heartbeat/thread.h"
 #include "kernel/consumer.h"
 #include "membership/admission/generation.h"
 #include "membership/fencing.h"
 #include "peer/route.h"
+#include "runtime/systemd.h"
+#include "runtime/wait.h"
 #include "standby.h"
 #include "succession.h"
 

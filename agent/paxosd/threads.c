@@ -3,7 +3,7 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include "agent.h"
-#include "common/daemon.h"
+#include "base/daemon.h"
 #include "peer/server.h"
 #include "standby.h"
 #include "succession.h"

@@ -4,7 +4,7 @@
 
 /*
  * An agent has several threads, so that a slow disk does not make its member look dead. They
- * start in this order, and are joined in reverse. storage/wal/zero.c and common/say.h have one more each.
+ * start in this order, and are joined in reverse. storage/wal/zero.c and base/say.h have one more each.
  */
 enum thread {
 	THREAD_DISK,		/* PULL, write, sync, PULL */

@@ -33,12 +33,12 @@ WAL := $(addprefix $(ROOT)/agent/paxosd/storage/wal/,wal.c segment.c read.c form
 	file.c zero.c summary.c)
 $(OUTPUT)/logwrites: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/logwrites: LDLIBS += -lsodium -lisal
-HERALD := $(addprefix $(ROOT)/agent/,common/address.c common/config.c common/config_keys.c \
-	common/config_grants.c common/config_names.c common/whole_file.c \
-	common/config_lines.c common/plain_text.c paxosd/peer/heartbeat.c)
+HERALD := $(addprefix $(ROOT)/agent/,base/address.c base/config_lines.c base/plain_text.c \
+	base/whole_file.c member/config.c member/config_grants.c member/config_keys.c \
+	member/config_names.c paxosd/peer/heartbeat.c)
 $(OUTPUT)/herald: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/herald: LDLIBS += -lsodium
-DLM := $(wildcard $(ROOT)/agent/lib/*.c) $(addprefix $(ROOT)/agent/,dlm/store.c common/say.c)
+DLM := $(wildcard $(ROOT)/agent/lib/*.c) $(addprefix $(ROOT)/agent/,resource/store.c base/say.c)
 PLOCK := $(wildcard $(ROOT)/agent/dlm/plock/*.c) $(addprefix $(ROOT)/selftests/agent/dlm/plock/,host.c doubt.c)
 $(OUTPUT)/storing $(OUTPUT)/plocking: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent
 NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_burst kv_churn kv_recorder lending scoped)

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include "common/config.h"
+#include "member/config.h"
 #include "peer/heartbeat.h"
 
 int main(int argc, char **argv)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * One client of a store of paxos_kv.ko: registers, locks and queues, by the
- * keys of kmod/kv/README.md; a lock's lease is kept as agent/paxosctl/lock.c
+ * keys of kmod/kv/README.md; a lock's lease is kept as agent/paxosctl/store/lock.c
  * keeps it. What it does and sees it writes as
  * selftests/cluster/linearizability/README.md says.
  *

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Disks with persistent reservations (agent/dlm/fence/disks.h). The disk is the
+# Disks with persistent reservations (agent/fence/disks.h). The disk is the
 # kernel's own SCSI target: one file, which four initiators see as four devices.
 #
 #	host 1 ------------------- path 1 --.

@@ -30,7 +30,7 @@ $(B)/net/enter_paxosctl: $(call fast,selftests/net/enter_paxosctl $(PAXOSCTL_SOU
 # For address.sh.
 TEST_PROGRAMS += $(B)/net/floater $(B)/net/responders
 $(B)/net/floater: $(call fast,selftests/net/floater $(wildcard agent/failover/floating*.c) \
-	agent/paxosctl/mapper agent/lib/module_missing)
+	agent/resource.a $(MEMBER))
 	$(call link,-lmnl)
 $(B)/net/responders: $(call fast,selftests/net/responders)
 	$(call link)
@@ -51,8 +51,7 @@ $(call fast,selftests/net/logwrites selftests/net/herald): MORE_CFLAGS = $(PAXOS
 $(B)/net/logwrites: $(call fast,$(addprefix agent/paxosd/storage/wal/,wal segment read format \
 	index trim file zero summary))
 $(B)/net/logwrites: NET_LIBS := -lsodium -lisal
-$(B)/net/herald: $(call fast,$(addprefix agent/common/,address config config_grants config_keys \
-	config_lines config_names whole_file plain_text) agent/paxosd/peer/heartbeat)
+$(B)/net/herald: $(call fast,agent/paxosd/peer/heartbeat $(MEMBER))
 
 # The clients of chaos.sh that talk to paxos-etcd.
 NET_ETCD := $(B)/net/etcd_recorder $(B)/net/etcd_watcher

@@ -5,8 +5,8 @@
 /* Encrypted datagrams (kmod/core/wire.h), with libsodium instead of the kernel's code. */
 
 #include <sodium.h>
-#include "common/derive.h"
 #include "core/wire.h"
+#include "member/derive.h"
 
 #define SEAL_CLEAR	16	/* bytes of associated data */
 #define SEAL_SIZE	sizeof(struct paxos_wire_seal)

@@ -3,7 +3,7 @@
 # shared objects whose calls of libc go to the machine.
 SYSTEM := selftests/system
 SYSTEM_B := $(B)/system
-system_objects = $(patsubst %,$(SYSTEM_B)/%.o,$(basename $(1)))
+system_objects = $(call objects,system,$(1))
 SYSTEM_SANITIZE ?= $(SANITIZE) -O1
 # UBSan traps, and ASan prints the stack: its messages would be megabytes to reset at each exec.
 SYSTEM_FLAGS = $(SYSTEM_SANITIZE) -fsanitize-undefined-trap-on-error -fPIC \
@@ -29,8 +29,8 @@ $(SYSTEM_B)/%.o: %.c Makefile $(SYSTEM)/rules.mk
 $(SYSTEM_B)/agent/%.o: SYSTEM_FLAGS += -D__thread= -D_Thread_local=
 $(SYSTEM_B)/agent/paxosd/%.o: MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(SYSTEM_B)/agent/paxosctl/%.o: MORE_CFLAGS = $(PAXOSCTL_CFLAGS)
-$(call system_objects,agent/paxosd/kernel/configuration agent/paxosd/offline/first_entry \
-	agent/paxosctl/store_entry): BASE_CFLAGS += $(CORE_INCLUDES)
+$(call system_objects,agent/snapshot/configuration agent/paxosd/offline/first_entry \
+	agent/paxosctl/log/store_entry): BASE_CFLAGS += $(CORE_INCLUDES)
 $(SYSTEM_B)/kmod/%.o: BASE_CFLAGS = $(CORE_CFLAGS)
 $(SYSTEM_MACHINE) $(SYSTEM_LIFE) $(SYSTEM_SCENARIOS) $(call system_objects,$(SYSTEM)/life/client): \
 	MORE_CFLAGS = $(SYSTEM_CFLAGS)
@@ -59,7 +59,8 @@ $(SYSTEM_B)/wraps: $(SYSTEM_MACHINE)
 # A call that is neither simulated nor known to be harmless would reach the real machine. The static
 # libgcc has a __wrap_pthread_create of its own.
 define system_image
-$(call say,LD,$@)$(CC) $(CFLAGS) $(SYSTEM_FLAGS) -shared -o $@.new $(filter %.o,$^) $(1) \
+$(call say,LD,$@)$(CC) $(CFLAGS) $(SYSTEM_FLAGS) -shared -o $@.new \
+	$(call inputs,$(filter %.o %.a,$^)) $(1) \
 	-nodefaultlibs -l:libgcc_s.so.1 -lc -Wl,-Bsymbolic,-z,norelro,@$(SYSTEM_B)/wraps
 @! nm -DPu $@.new | grep -E '@(GLIBC|LIBSYSTEMD)|^randombytes|_keygen' | sed 's/[@ ].*//' | \
 	grep -vxEf $(SYSTEM)/harmless | \

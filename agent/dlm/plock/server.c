@@ -17,7 +17,7 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "dlm/plock/server.h"
 
 #define AGAIN_MS	200

@@ -18,7 +18,7 @@
 #include <stdint.h>
 #include "dlm/plock/locks.h"
 #include "dlm/plock/plock.h"
-#include "dlm/store.h"
+#include "resource/store.h"
 
 #define SPACE_NAME_MAX	64
 

@@ -5,9 +5,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "backup.h"
-#include "common/snapshot_seal.h"
-#include "common/wrong.h"
+#include "base/wrong.h"
 #include "gateway/privsep/broker.h"
+#include "snapshot/etcd_seal.h"
 
 _Static_assert(BACKUP_PIECE % SEAL_ALIGN == 0, "the zeros are in one piece");
 

@@ -4,7 +4,7 @@
 
 /*
  * A new snapshot of the group, read piece by piece, with the seal of
- * common/snapshot_seal.h at its end. All of these block: call them in a worker.
+ * snapshot/etcd_seal.h at its end. All of these block: call them in a worker.
  */
 
 #include <sodium.h>

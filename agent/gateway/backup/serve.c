@@ -2,10 +2,10 @@
 #include <errno.h>
 #include <inttypes.h>
 #include "backup.h"
-#include "common/control_snapshot.h"
-#include "common/say.h"
-#include "common/wrong.h"
+#include "base/say.h"
+#include "base/wrong.h"
 #include "gateway/privsep/group.h"
+#include "member/control_snapshot.h"
 
 int backup_serve(const struct broker_request *request, struct broker_answer *answer)
 {

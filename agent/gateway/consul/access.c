@@ -4,7 +4,7 @@
 #include "access.h"
 #include "acl/mode.h"
 #include "acl/records.h"
-#include "common/config_lines.h"
+#include "base/config_lines.h"
 #include "feed.h"
 #include "options.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <unistd.h>
+#include "base/address.h"
 #include "caller.h"
-#include "common/address.h"
 #include "gateway/net/caller.h"
 #include "options.h"
 

@@ -4,7 +4,7 @@
 
 /* What consul.conf has beyond struct settings, with its defaults filled in. */
 
-#include "common/config_table.h"
+#include "base/config_table.h"
 #include "gateway/gateway.h"
 
 /* Each bit takes something away, so the union of two modes is as strict as both. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sodium.h>
+#include "base/say.h"
 #include "catalog.h"
 #include "client.h"
-#include "common/say.h"
 #include "gateway/store/group.h"
 #include "history.h"
 #include "options.h"

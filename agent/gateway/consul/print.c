@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <resolv.h>
-#include "common/utf8.h"
+#include "base/utf8.h"
 #include "gateway/net/pace.h"
 #include "history.h"
 #include "print.h"

@@ -8,7 +8,7 @@
 #include <unistd.h>
 #include <linux/paxos_keys.h>
 #include "agent/commands.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "gateway/backup/backup.h"
 #include "gateway/privsep/broker.h"
 #include "gateway/privsep/paths.h"

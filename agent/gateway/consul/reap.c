@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "base/say.h"
 #include "catalog.h"
-#include "common/say.h"
 #include "gateway/store/group.h"
 #include "lock.h"
 #include "options.h"

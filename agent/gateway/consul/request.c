@@ -2,8 +2,8 @@
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
+#include "base/utf8.h"
 #include "client.h"
-#include "common/utf8.h"
 #include "gateway/aside.h"
 #include "gateway/dialect.h"
 #include "gateway/net/timer.h"

@@ -5,8 +5,7 @@ PROGRAMS += $(B)/paxos-consul
 NEEDS_paxos-consul := curl gnutls $(HTTP_LIBRARY) jansson ldns pcre2 ssl zlib
 
 CONSUL_SOURCES := $(wildcard $(addprefix agent/gateway/consul/,*.c acl/*.c agent/*.c catalog/*.c \
-	client/*.c dns/*.c filter/*.c hcl/*.c)) \
-	$(addprefix agent/gateway/,aside net/monitor net/timer) $(GATEWAY_BACKUP) $(GATEWAY_SHARED)
+	client/*.c dns/*.c filter/*.c hcl/*.c)) $(GATEWAY)
 CONSUL_LIBS := -lgnutls -l$(HTTP_LIBRARY) -ljansson -lmnl -lpcre2-8 -lresolv -lsodium \
 	-lsystemd -lz -lpthread
 

@@ -7,11 +7,11 @@
 #include <inttypes.h>
 #include <zlib.h>
 #include "access.h"
-#include "common/snapshot_seal.h"
 #include "gateway/backup/transfer.h"
 #include "lib/paxosclient.h"
 #include "options.h"
 #include "request.h"
+#include "snapshot/etcd_seal.h"
 
 #define BLOCK	  512	/* of tar */
 #define HEX_SIZE  (2 * SEAL_HASH + 1)

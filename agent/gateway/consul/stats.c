@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "agent.h"
-#include "common/metrics.h"
+#include "base/metrics.h"
 #include "dns.h"
 #include "mirror.h"
 #include "stats.h"

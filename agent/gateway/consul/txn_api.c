@@ -3,7 +3,7 @@
 
 #include "access.h"
 #include "answer.h"
-#include "common/base64.h"
+#include "base/base64.h"
 #include "gateway/refusal.h"
 #include "options.h"
 #include "print.h"

@@ -4,7 +4,7 @@
 
 /*
  * How long a lease has left. A follower restarts its own count after a restart or a
- * loss of quorum, so this asks the leader (common/lease_times.h).
+ * loss of quorum, so this asks the leader (member/lease_times.h).
  */
 
 #include <stdbool.h>

@@ -2,12 +2,12 @@
 #include <errno.h>
 #include "auth/sync.h"
 #include "cluster.h"
-#include "common/control.h"
 #include "gateway/backup/backup.h"
 #include "gateway/privsep/broker.h"
 #include "gateway/privsep/group.h"
 #include "gateway/store/group.h"
 #include "gateway/store/scope.h"
+#include "member/control.h"
 #include "privileged.h"
 
 static bool is_member_id(uint64_t id)

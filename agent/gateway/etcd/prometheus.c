@@ -4,7 +4,7 @@
  * "_total" are untyped, because promtool rejects such a gauge.
  */
 #include "api.h"
-#include "common/metrics.h"
+#include "base/metrics.h"
 #include "gateway/metrics.h"
 #include "gateway/net/carrier.h"
 #include "prometheus.h"

@@ -2,12 +2,10 @@
 PROGRAMS += $(B)/paxos-etcd
 NEEDS_paxos-etcd := crypt gnutls $(HTTP_LIBRARY) nghttp2
 
-ETCD_GRPC := $(basename $(wildcard agent/gateway/etcd/grpc/*.c)) agent/common/json
+ETCD_GRPC := $(wildcard agent/gateway/etcd/grpc/*.c)
 ETCD_SOURCES := $(wildcard agent/gateway/etcd/*.c agent/gateway/etcd/auth/*.c) $(ETCD_GRPC) \
-	agent/gateway/aside $(GATEWAY_BACKUP) $(GATEWAY_SHARED)
+	$(GATEWAY)
 ETCD_LIBS := -lcrypt -lgnutls -lnghttp2 -l$(HTTP_LIBRARY) -lmnl -lsodium -lsystemd -lpthread
 
 $(B)/paxos-etcd: $(call fast,$(ETCD_SOURCES))
 	$(call link,$(ETCD_LIBS))
-
-include agent/gateway/etcd/migrate/rules.mk

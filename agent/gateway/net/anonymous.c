@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "anonymous.h"
+#include "base/say.h"
 #include "carrier.h"
-#include "common/say.h"
 #include "gateway/arena.h"
 #include "gateway/gateway.h"
 #include "gateway/refusal.h"

@@ -6,8 +6,8 @@
 #include <linux/inet_diag.h>
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
+#include "base/address.h"
 #include "caller.h"
-#include "common/address.h"
 
 static void caller_end(const union address *address, __be32 ip[4], __be16 *port)
 {

@@ -14,8 +14,8 @@
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 #include "anonymous.h"
-#include "common/address.h"
-#include "common/say.h"
+#include "base/address.h"
+#include "base/say.h"
 #include "connection.h"
 #include "gateway/dialect.h"
 #include "gateway/privsep/paths.h"

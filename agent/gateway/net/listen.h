@@ -5,7 +5,7 @@
 /* Where clients connect: see Listen in the manual of the configuration file. */
 
 #include <stddef.h>
-#include "common/daemon.h"
+#include "base/daemon.h"
 #include "gateway/gateway.h"
 
 /*

@@ -7,7 +7,7 @@
  * usual ones. Beyond those there is a reserve, of which no address can take more than half.
  */
 
-#include "common/address.h"
+#include "base/address.h"
 #include "wire.h"
 
 #define ORIGIN_RESERVE 1024

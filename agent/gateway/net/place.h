@@ -7,7 +7,7 @@
  * plain text, and "https://host:port". A host name is kept there, since certificates have it.
  */
 
-#include "common/address.h"
+#include "base/address.h"
 
 #define PLACE_SIZE 108	/* sun_path */
 #define PLACE_TLS  "https://"

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include "anonymous.h"
-#include "common/address.h"
-#include "common/plain_text.h"
-#include "common/say.h"
+#include "base/address.h"
+#include "base/plain_text.h"
+#include "base/say.h"
 #include "gateway/gateway.h"
 #include "probation.h"
 #include "tls.h"

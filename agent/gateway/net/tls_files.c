@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "common/plain_text.h"
+#include "base/plain_text.h"
 #include "gateway/privsep/paths.h"
 #include "tls_files.h"
 

@@ -8,8 +8,8 @@
 #include <sys/eventfd.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "common/daemon.h"
-#include "common/say.h"
+#include "base/daemon.h"
+#include "base/say.h"
 #include "gateway/privsep/paths.h"
 #include "tls_files.h"
 #include "tls_proof.h"

@@ -16,7 +16,7 @@
 #include <stdint.h>
 #include <sys/queue.h>
 #include <systemd/sd-event.h>
-#include "common/metrics.h"
+#include "base/metrics.h"
 #include "gateway/settings.h"
 
 #define WIRE_METHODS  64

@@ -12,8 +12,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/stat.h>
-#include "common/daemon.h"
-#include "common/lease_times.h"
+#include "base/daemon.h"
+#include "member/lease_times.h"
 
 #define BROKER_BYTES	 (128 << 10)	/* after a request's header */
 #define BROKER_NO_ANSWER (-1)

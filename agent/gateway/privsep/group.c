@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "broker.h"
-#include "common/service_group.h"
 #include "group.h"
+#include "member/service_group.h"
 
 static const char *config;
 static _Atomic uint32_t chosen;

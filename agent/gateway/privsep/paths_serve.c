@@ -8,8 +8,8 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
+#include "base/whole_file.h"
 #include "broker.h"
-#include "common/whole_file.h"
 #include "paths.h"
 #include "resolve.h"
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include "blocked.h"
-#include "common/control.h"
 #include "gateway/gateway.h"
 #include "gateway/worker.h"
 #include "group.h"
+#include "member/control.h"
 #include "store.h"
 
 #define PERIOD_US 1000000

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <sys/param.h>
+#include "base/daemon.h"
+#include "base/say.h"
 #include "claim.h"
-#include "common/daemon.h"
-#include "common/say.h"
 #include "consistency.h"
 #include "gateway/dialect.h"
 #include "gateway/gateway.h"

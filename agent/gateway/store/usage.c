@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <sys/param.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "gateway/gateway.h"
 #include "gateway/net/wire.h"
 #include "gateway/refusal.h"

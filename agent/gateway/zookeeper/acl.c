@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <arpa/inet.h>
 #include "acl.h"
-#include "common/config_lines.h"
+#include "base/config_lines.h"
 #include "gateway/refusal.h"
 #include "layout.h"
 #include "options.h"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
-#include "common/plain_text.h"
+#include "base/plain_text.h"
 #include "exchange.h"
 #include "gateway/privsep/paths.h"
 #include "options.h"

@@ -4,7 +4,7 @@
 
 /* Who the client of a connection is. As in ZooKeeper, it proves that anew on each connection. */
 
-#include "common/address.h"
+#include "base/address.h"
 #include "gateway/net/connection.h"
 #include "jute.h"
 

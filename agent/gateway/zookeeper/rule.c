@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "base/say.h"
 #include "client.h"
-#include "common/say.h"
 #include "options.h"
 #include "rule.h"
 #include "txn.h"

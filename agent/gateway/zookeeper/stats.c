@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "base/metrics.h"
+#include "base/say.h"
 #include "census.h"
-#include "common/metrics.h"
-#include "common/say.h"
 #include "gateway/refusal.h"
 #include "stats.h"
 

@@ -4,7 +4,7 @@
 
 /* Counters for the metrics and the four-letter words, and warnings that go with them. */
 
-#include "common/address.h"
+#include "base/address.h"
 #include "request.h"
 
 #define STATS_BUCKETS 12

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 #include <sys/stat.h>
-#include "common/config_lines.h"
-#include "common/say.h"
+#include "base/config_lines.h"
+#include "base/say.h"
 #include "gateway/privsep/paths.h"
 #include "options.h"
 #include "users.h"

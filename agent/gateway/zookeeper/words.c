@@ -2,9 +2,9 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include "base/say.h"
 #include "census.h"
 #include "client.h"
-#include "common/say.h"
 #include "dump.h"
 #include "feed.h"
 #include "gateway/metrics.h"

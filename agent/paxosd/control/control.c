@@ -4,13 +4,13 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "base/progress.h"
-#include "base/warnings.h"
 #include "control/control.h"
 #include "membership/election/election_driver.h"
 #include "membership/health/health.h"
 #include "membership/ram.h"
 #include "peer/keys.h"
+#include "runtime/progress.h"
+#include "runtime/warnings.h"
 #include "sync/replica.h"
 
 _Static_assert(sizeof(((struct control_snapshot *)NULL)->error) ==

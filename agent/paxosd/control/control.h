@@ -2,11 +2,11 @@
 #ifndef _PAXOSD_CONTROL_H
 #define _PAXOSD_CONTROL_H
 
-/* The agent's side of common/control.h. */
+/* The agent's side of member/control.h. */
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "common/control.h"
+#include "member/control.h"
 
 /* The client is root, or the user that this process runs as. */
 bool control_trusts(int client);

@@ -2,10 +2,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include "base/warnings.h"
-#include "common/placement.h"
 #include "control/failover.h"
 #include "kernel/consumer.h"
+#include "resource/placement.h"
+#include "runtime/warnings.h"
 
 /* The services in one state of health: how many, and what is wrong with the first. */
 struct tally {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The thread that passes commands of paxosctl to the leader: common/relay.h. */
+/* The thread that passes commands of paxosctl to the leader: member/relay.h. */
 
 #include <endian.h>
 #include <limits.h>
@@ -8,10 +8,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 #include <linux/capability.h>
-#include "base/wait.h"
-#include "common/relay.h"
 #include "control/control.h"
 #include "control/service.h"
+#include "member/relay.h"
+#include "runtime/wait.h"
 
 _Static_assert(sizeof(((struct relay_answer *)NULL)->text) == CLIENT_ERROR_SIZE,
 	       "gets the errors of a connection");

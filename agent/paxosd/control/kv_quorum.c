@@ -7,11 +7,11 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "base/process.h"
-#include "base/wait.h"
 #include "control/control.h"
 #include "control/service.h"
 #include "kernel/group.h"
+#include "runtime/process.h"
+#include "runtime/wait.h"
 
 #define PATIENCE_MS	1000	/* without a byte from a member */
 #define DEADLINE_NS	3000000000ULL	/* for each member */

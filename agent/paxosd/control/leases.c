@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The thread that asks the leader how long leases have left: common/lease_times.h. It
+ * The thread that asks the leader how long leases have left: member/lease_times.h. It
  * is separate from the relay thread, so that polling clients delay no command. Its
  * connection stays open between questions, until the leader closes it as idle.
  */
 
 #include <string.h>
 #include <unistd.h>
-#include "base/process.h"
-#include "base/wait.h"
-#include "common/lease_times.h"
 #include "control/control.h"
 #include "control/service.h"
+#include "member/lease_times.h"
+#include "runtime/process.h"
+#include "runtime/wait.h"
 
 #define NS_PER_MS	1000000ULL
 #define REST_MS		2000	/* after a failure; an older agent always fails */

@@ -7,12 +7,12 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include "base/progress.h"
-#include "common/metrics.h"
-#include "common/say.h"
+#include "base/metrics.h"
+#include "base/say.h"
 #include "control/control.h"
 #include "control/metrics.h"
 #include "control/usage.h"
+#include "runtime/progress.h"
 #include "sync/replica.h"
 
 struct reporter {

@@ -7,9 +7,9 @@
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdio.h>
-#include "common/metrics.h"
-#include "common/netlink.h"
+#include "base/metrics.h"
 #include "control/control.h"
+#include "member/netlink.h"
 #include "storage/counters.h"
 
 struct usage_shares;

@@ -2,10 +2,10 @@
 /* Answers what kv_quorum.c and leases.c ask on other hosts. */
 
 #include <string.h>
-#include "base/process.h"
 #include "control/control.h"
 #include "kernel/kv_leases.h"
 #include "peer/server.h"
+#include "runtime/process.h"
 
 static enum frame_fault take_key(struct guest *guest, const struct frame *frame)
 {

@@ -2,11 +2,11 @@
 /* Answers the commands that other hosts forward, and those of hosts that want to join. */
 
 #include <string.h>
-#include "base/process.h"
 #include "control/control.h"
 #include "membership/admission/founding.h"
 #include "membership/execute.h"
 #include "peer/server.h"
+#include "runtime/process.h"
 
 /* Open while the kernel works on a guest's command. */
 static struct netlink commands[GUESTS_MAX];

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "base/process.h"
-#include "base/wait.h"
 #include "control/control.h"
 #include "control/service.h"
+#include "runtime/process.h"
+#include "runtime/wait.h"
 
 static void service_loop(const struct service *service, struct log_client *link)
 {

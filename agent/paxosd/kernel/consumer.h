@@ -8,7 +8,7 @@
  */
 
 #include <stdbool.h>
-#include "common/netlink.h"
+#include "member/netlink.h"
 #include "storage/snapshot/content.h"
 #include "sync/snapshot/verdict.h"
 

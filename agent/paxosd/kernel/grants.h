@@ -4,7 +4,7 @@
 
 /* Hands the lines of Grant to the kernel. Only for the main thread: looking up names may block. */
 
-#include "common/config.h"
+#include "member/config.h"
 
 /* Look up the users and groups of @config, read from @path, and warn of unknown ones. */
 void grants_resolve(const struct config *config, const char *path);

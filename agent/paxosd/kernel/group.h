@@ -4,8 +4,8 @@
 
 /* The group in the kernel. One function for each netlink command. */
 
-#include "common/config.h"
-#include "common/group_state.h"
+#include "member/config.h"
+#include "member/group_state.h"
 #include "storage/wal/wal.h"
 
 #define GROUP_SILENT_MS	1000	/* a kernel that answers is heard more often */

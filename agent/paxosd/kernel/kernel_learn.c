@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "common/group_state.h"
 #include "kernel/kernel_learn.h"
+#include "member/group_state.h"
 
 #define HEARD_MS	3000
 #define LEARN_MAX	(96 << 10)	/* leaves room for one more value */

@@ -4,7 +4,7 @@
 
 /* Gives the kernel values from another member's log: GROUP_GET and LEARN. */
 
-#include "common/netlink.h"
+#include "member/netlink.h"
 #include "storage/wal/wal.h"
 
 /* Another member, as a source of what this one lacks. */

@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 #include <stdint.h>
-#include "common/control.h"
+#include "member/control.h"
 
 /* Look @key up in this host's store, which the host holds from then on. */
 void kv_lookup(uint32_t group, const void *key, size_t length,

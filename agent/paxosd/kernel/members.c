@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <string.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel/members.h"
 
 void members_open(struct members *members, const struct config *config)

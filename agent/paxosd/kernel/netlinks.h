@@ -2,8 +2,8 @@
 #ifndef _PAXOSD_KERNEL_NETLINKS_H
 #define _PAXOSD_KERNEL_NETLINKS_H
 
-#include "base/process.h"
-#include "common/netlink.h"
+#include "member/netlink.h"
+#include "runtime/process.h"
 
 /**
  * struct netlinks - one netlink socket for each thread that keeps one

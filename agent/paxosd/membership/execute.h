@@ -2,10 +2,10 @@
 #ifndef _PAXOSD_RELAY_EXECUTE_H
 #define _PAXOSD_RELAY_EXECUTE_H
 
-/* The leader's side of common/relay.h. Neither call waits for the group. */
+/* The leader's side of member/relay.h. Neither call waits for the group. */
 
-#include "common/netlink.h"
-#include "common/relay.h"
+#include "member/netlink.h"
+#include "member/relay.h"
 
 /*
  * Open @netlink, and give the kernel @request, which came over the socket @from (-1: none).

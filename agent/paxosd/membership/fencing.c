@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <linux/paxos_keys.h>
-#include "base/warnings.h"
-#include "common/fence_host.h"
-#include "common/group_state.h"
-#include "common/inert.h"
 #include "kernel/consumer.h"
+#include "member/group_state.h"
 #include "membership/fencing.h"
+#include "resource/fence_host.h"
+#include "resource/inert.h"
+#include "runtime/warnings.h"
 
 #define SLOW_LOOKS	3	/* so that the warning does not flap */
 #define UNFENCED_LOOKS	5	/* fencing that works is done by then */

@@ -4,8 +4,8 @@
 
 /* Warnings and questions about fencing. They need no paxos-dlm on this host. */
 
-#include "common/netlink.h"
 #include "lib/paxosclient.h"
+#include "member/netlink.h"
 
 /**
  * struct fencing - what earlier looks found; begins as zeros

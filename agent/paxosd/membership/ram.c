@@ -3,10 +3,10 @@
 #include <stdatomic.h>
 #include <sys/param.h>
 #include <sys/sysinfo.h>
-#include "base/warnings.h"
-#include "common/store_ram.h"
+#include "member/store_ram.h"
 #include "membership/membership.h"
 #include "membership/ram.h"
+#include "runtime/warnings.h"
 
 #define LIMIT_MOST (2ULL << 30)	/* etcd's default quota */
 

@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 #include <linux/paxos.h>
-#include "common/address.h"
+#include "base/address.h"
 
 /* @agents: by id, with the family 0 where there is none. */
 struct predecessor {

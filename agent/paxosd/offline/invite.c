@@ -5,15 +5,15 @@
 #include <string.h>
 #include <unistd.h>
 #include "agent.h"
-#include "base/wait.h"
-#include "common/config_lines.h"
-#include "common/relay.h"
-#include "common/say.h"
-#include "common/whole_file.h"
-#include "kernel/configuration.h"
+#include "base/config_lines.h"
+#include "base/say.h"
+#include "base/whole_file.h"
 #include "kernel/members.h"
+#include "member/relay.h"
 #include "membership/execute.h"
 #include "offline/invite.h"
+#include "runtime/wait.h"
+#include "snapshot/configuration.h"
 
 #define CHANGE_MS	10000
 #define AGAIN_MS	50

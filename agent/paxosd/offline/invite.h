@@ -2,7 +2,7 @@
 #ifndef _PAXOSD_RECOVERY_INVITE_H
 #define _PAXOSD_RECOVERY_INVITE_H
 
-#include "common/config.h"
+#include "member/config.h"
 
 /*
  * `paxosd invite`: add the host at @address as a learner, unless it is a member, and print

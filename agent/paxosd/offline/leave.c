@@ -7,8 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include "agent.h"
-#include "base/wait.h"
-#include "common/json.h"
+#include "base/json.h"
 #include "control/failover.h"
 #include "kernel/group.h"
 #include "kernel/members.h"
@@ -18,6 +17,7 @@
 #include "membership/succession/succeeded.h"
 #include "offline/leave.h"
 #include "offline/unit.h"
+#include "runtime/wait.h"
 #include "storage/evidence.h"
 #include "storage/former.h"
 #include "storage/removal.h"

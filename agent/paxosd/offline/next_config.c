@@ -7,10 +7,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "agent.h"
-#include "common/config_lines.h"
-#include "common/derive.h"
-#include "common/say.h"
-#include "common/whole_file.h"
+#include "base/config_lines.h"
+#include "base/say.h"
+#include "base/whole_file.h"
+#include "member/derive.h"
 #include "offline/next_config.h"
 #include "offline/request.h"
 

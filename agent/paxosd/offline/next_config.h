@@ -7,7 +7,7 @@
  * lies beside the file until it replaces that. Functions return 0, or -1 after saying why.
  */
 
-#include "common/config.h"
+#include "member/config.h"
 
 struct request;
 

@@ -24,9 +24,8 @@
 #include <unistd.h>
 #include <linux/paxos_keys.h>
 #include "agent.h"
-#include "base/wait.h"
-#include "common/json.h"
-#include "common/say.h"
+#include "base/json.h"
+#include "base/say.h"
 #include "kernel/group.h"
 #include "kernel/kernel_learn.h"
 #include "kernel/members.h"
@@ -40,6 +39,7 @@
 #include "offline/unit.h"
 #include "open.h"
 #include "peer/keys.h"
+#include "runtime/wait.h"
 #include "storage/evidence.h"
 #include "storage/snapshot/raw.h"
 #include "sync/snapshot/advance.h"

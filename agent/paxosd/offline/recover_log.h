@@ -7,7 +7,7 @@
  * the records that make it a cluster of its own. No files here.
  */
 
-#include "kernel/configuration.h"
+#include "snapshot/configuration.h"
 #include "storage/wal/wal.h"
 
 /* How many missing slots a recovery can fill: they must fit into one batch. */

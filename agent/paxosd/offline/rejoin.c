@@ -13,13 +13,11 @@
 #include <unistd.h>
 #include <linux/paxos_keys.h>
 #include "agent.h"
-#include "base/wait.h"
-#include "common/json.h"
-#include "common/mutex.h"
-#include "common/relay.h"
-#include "common/say.h"
-#include "kernel/configuration.h"
+#include "base/json.h"
+#include "base/mutex.h"
+#include "base/say.h"
 #include "kernel/group.h"
+#include "member/relay.h"
 #include "membership/admission/claim.h"
 #include "membership/admission/generation.h"
 #include "offline/next_config.h"
@@ -27,6 +25,8 @@
 #include "offline/request.h"
 #include "offline/switch.h"
 #include "open.h"
+#include "runtime/wait.h"
+#include "snapshot/configuration.h"
 #include "storage/evidence.h"
 
 #define FIND_NS		10000000000ULL

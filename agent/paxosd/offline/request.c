@@ -5,10 +5,10 @@
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
-#include "base/process.h"
-#include "common/config_lines.h"
-#include "common/say.h"
+#include "base/config_lines.h"
+#include "base/say.h"
 #include "offline/request.h"
+#include "runtime/process.h"
 #include "storage/wal/wal.h"
 
 int request_parse(struct request *request, int argc, char **argv)

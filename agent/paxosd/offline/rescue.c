@@ -12,11 +12,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
-#include "base/wait.h"
-#include "common/control.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel/group.h"
+#include "member/control.h"
 #include "offline/rescue.h"
+#include "runtime/wait.h"
 #include "sync/snapshot/pull.h"
 
 #define BUSY_MS		100	/* the agent may be taking one of its own */

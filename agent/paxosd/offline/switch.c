@@ -8,7 +8,7 @@
 #include <unistd.h>
 #include <linux/paxos_keys.h>
 #include "agent.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel/group.h"
 #include "kernel/members.h"
 #include "membership/fencing.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <systemd/sd-daemon.h>
 #include "agent.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "offline/unit.h"
 
 static char name[201];

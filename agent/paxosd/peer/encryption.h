@@ -9,8 +9,8 @@
  * heart thread's.
  */
 
-#include "common/control.h"
 #include "kernel/group.h"
+#include "member/control.h"
 
 /**
  * struct encryption - plain heartbeats that were refused

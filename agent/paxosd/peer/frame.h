@@ -26,11 +26,11 @@
  *
  * KEY asks what the other host's store holds under a key; HELD is the answer.
  *
- * RELAY carries a command for the leader, and RELAYED the answer: common/relay.h.
+ * RELAY carries a command for the leader, and RELAYED the answer: member/relay.h.
  * An empty RELAY comes first, and asks whether the other agent is ready.
  *
  * LEASES asks how long some leases have left, and TIMES is the answer:
- * common/lease_times.h. It may be repeated. Older agents hang up.
+ * member/lease_times.h. It may be repeated. Older agents hang up.
  *
  * HOW_FAR asks what the other kernel has promised and accepted, and REACH is the
  * answer: sync/repair/bound.h. Older agents hang up. An agent whose log is damaged sends
@@ -53,10 +53,10 @@
 #include <stdint.h>
 #include <linux/paxos.h>
 #include <linux/types.h>
-#include "common/derive.h"
-#include "common/lease_times.h"
-#include "common/relay.h"
 #include "kernel/kv_lookup.h"
+#include "member/derive.h"
+#include "member/lease_times.h"
+#include "member/relay.h"
 #include "storage/wal/wal.h"
 
 #define FRAME_VERSION		1

@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "common/config.h"
+#include "member/config.h"
 #include "peer/frame.h"
 #include "peer/heartbeat.h"
 

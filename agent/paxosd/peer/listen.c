@@ -9,7 +9,7 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "peer/frame.h"
 #include "peer/route.h"
 #include "peer/transport.h"

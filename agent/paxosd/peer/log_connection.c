@@ -10,14 +10,14 @@
 #include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "base/wait.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel/group.h"
 #include "kernel/members.h"
 #include "peer/keys.h"
 #include "peer/log_client.h"
 #include "peer/route.h"
 #include "peer/transport.h"
+#include "runtime/wait.h"
 
 #define TELL_NS		60000000000ULL
 #define FRAME_NS	30000000000ULL	/* for a whole frame, even a slow one */

@@ -14,8 +14,8 @@
  */
 
 #include <linux/types.h>
-#include "common/address.h"
-#include "common/derive.h"
+#include "base/address.h"
+#include "member/derive.h"
 
 #define NOTICE_VERSION	6	/* follows HEARTBEAT_ENCRYPTED */
 #define NOTICE_ROUND_MS	250

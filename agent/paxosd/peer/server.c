@@ -4,12 +4,12 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "base/wait.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "peer/keys.h"
 #include "peer/route.h"
 #include "peer/server.h"
 #include "peer/transport.h"
+#include "runtime/wait.h"
 
 #define NS_PER_S	1000000000ULL
 #define HELLO_NS	(3 * NS_PER_S)	/* for a client to say who it is */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 #include <linux/rtnetlink.h>
-#include "common/netlink.h"
+#include "member/netlink.h"
 #include "peer/vrf.h"
 
 #define INTERFACES_MAX	64	/* with the same address, as in a mesh */

@@ -4,7 +4,7 @@
 
 /* Sockets use the VRF that has this host's address, by the rule of kmod/net/vrf.c. */
 
-#include "common/address.h"
+#include "base/address.h"
 
 /* The index of that VRF's device. 0: the default VRF has @address, or none does. */
 int vrf_find(const union address *address);

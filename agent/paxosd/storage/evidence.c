@@ -7,8 +7,8 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "snapshot/flush.h"
 #include "storage/evidence.h"
-#include "storage/snapshot/flush.h"
 #include "storage/wal/wal.h"
 
 /* The new state will be as large as the old one, so only a part of what is free can be spared. */

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/vfs.h>
 #include <unistd.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "storage/machine.h"
 #include "storage/storage.h"
 

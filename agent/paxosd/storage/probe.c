@@ -11,7 +11,7 @@
 #include <fcntl.h>
 #include <sys/param.h>
 #include <unistd.h>
-#include "base/wait.h"
+#include "runtime/wait.h"
 #include "storage/storage.h"
 
 #define TICK_MS		1000

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-#include "base/process.h"
-#include "common/whole_file.h"
+#include "base/whole_file.h"
+#include "runtime/process.h"
 #include "storage/removal.h"
 #include "storage/wal/wal.h"
 

@@ -11,8 +11,8 @@
 #include <sys/statvfs.h>
 #include <sys/vfs.h>
 #include <unistd.h>
-#include "common/whole_file.h"
-#include "common/wrong.h"
+#include "base/whole_file.h"
+#include "base/wrong.h"
 #include "storage/evidence.h"
 #include "storage/repair/swap.h"
 #include "storage/state.h"

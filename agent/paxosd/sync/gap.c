@@ -20,11 +20,11 @@
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
-#include "base/wait.h"
-#include "base/warnings.h"
-#include "common/say.h"
-#include "common/wrong.h"
+#include "base/say.h"
+#include "base/wrong.h"
 #include "kernel/kernel_learn.h"
+#include "runtime/wait.h"
+#include "runtime/warnings.h"
 #include "storage/snapshot/raw.h"
 #include "storage/snapshot/store.h"
 #include "sync/gap.h"

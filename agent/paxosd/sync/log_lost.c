@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "base/wait.h"
-#include "base/warnings.h"
 #include "kernel/group.h"
+#include "runtime/wait.h"
+#include "runtime/warnings.h"
 #include "sync/log_lost.h"
 #include "sync/replica.h"
 

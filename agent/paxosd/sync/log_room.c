@@ -9,7 +9,7 @@
  */
 
 #include <sys/param.h>
-#include "storage/snapshot/flush.h"
+#include "snapshot/flush.h"
 #include "storage/snapshot/store.h"
 #include "storage/wal/trim.h"
 #include "sync/log_room.h"

@@ -20,10 +20,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/param.h>
-#include "base/warnings.h"
-#include "common/say.h"
+#include "runtime/warnings.h"
+#include "base/say.h"
 #include "kernel/group.h"
-#include "storage/snapshot/flush.h"
+#include "snapshot/flush.h"
 #include "storage/wal/trim.h"
 #include "sync/catchup/hold.h"
 #include "sync/log_room.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include <sys/eventfd.h>
-#include "base/wait.h"
+#include "runtime/wait.h"
 #include "sync/quiet.h"
 #include "sync/replica.h"
 

@@ -55,7 +55,7 @@ EXPORT_SYMBOL_GPL(paxos_kv_info);
 
 /*
  * A store takes at most three times its limit plus 128 MiB. That must leave the host an
- * eighth of its RAM, and at least 256 MiB. agent/common/store_ram.h has the same rule.
+ * eighth of its RAM, and at least 256 MiB. agent/member/store_ram.h has the same rule.
  */
 static u64 limit_highest(u64 ram_mib)
 {

@@ -3,6 +3,5 @@ FAILOVER_UNITS := $(patsubst %.c,$(B)/%,$(wildcard selftests/agent/failover/test
 UNIT_TESTS += $(FAILOVER_UNITS)
 
 $(FAILOVER_UNITS): $(B)/%: $(call safe,% agent/failover/settings agent/failover/floating_parse \
-		$(addprefix agent/common/,config_lines config_table placement placement_keys \
-		plain_text) $(LIB))
+		$(RESOURCE))
 	$(call link_safe,-lcmocka -lmnl -lsodium)

@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "common/placement.h"
+#include "resource/placement.h"
 
 #define PAIR(name, text) { .key = paxos_string(PLACEMENT_KEYS name), .value = paxos_string(text) }
 

@@ -16,7 +16,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 #include "../paxosd/resolver.h"
-#include "common/address.h"
+#include "base/address.h"
 #include "format.h"
 
 #define PIECES		64

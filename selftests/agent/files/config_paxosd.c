@@ -5,7 +5,7 @@
  */
 #include <stdio.h>
 #include "../paxosd/resolver.h"
-#include "common/config.h"
+#include "member/config.h"
 #include "offline/first_config.h"
 #include "format.h"
 

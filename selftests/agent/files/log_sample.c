@@ -2,7 +2,7 @@
 /* State directories as paxosd writes them: restarted, trimmed, summarized and recovered. */
 #include "../paxosd/forget.h"
 #include "../paxosd/history.h"
-#include "common/crc.h"
+#include "base/crc.h"
 #include "log.h"
 #include "membership/admission/generation.h"
 #include "membership/admission/heard.h"

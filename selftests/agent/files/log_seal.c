@@ -3,7 +3,7 @@
 #include <endian.h>
 #include <string.h>
 #include <sys/param.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "log.h"
 #include "membership/admission/heard.h"
 

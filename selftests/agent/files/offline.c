@@ -5,8 +5,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include "common/netlink.h"
-#include "common/say.h"
+#include "base/say.h"
+#include "member/netlink.h"
 #include "sync/snapshot/advance.h"
 #include "trial.h"
 

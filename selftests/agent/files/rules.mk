@@ -14,22 +14,18 @@ FILES_GATEWAYS := $(call safe,$(addprefix $(FILES)/program_,etcd zookeeper consu
 FILES_PROGRAMS := $(call safe,$(addprefix $(FILES)/program_,paxosd dlm failover)) \
 	$(FILES_GATEWAYS)
 $(FILES_PROGRAMS): $(call safe,$(FILES)/program_%): $(call safe,$(FILES)/config_%)
-	$(call say,LD,$@)$(CC) -r -nostdlib -o $(@:.o=-all.o) $^ \
+	$(call say,LD,$@)$(CC) -r -nostdlib -o $(@:.o=-all.o) $(call inputs,$^) \
 		$(call wrap,access address_here fopen open scandir) && \
 		$(OBJCOPY) --wildcard --keep-global-symbol='format_*' \
 			--keep-global-symbol='__llvm_profile_*' $(@:.o=-all.o) $@
 $(call safe,$(FILES)/program_paxosd): $(call safe,agent/paxosd/offline/first_config \
-	agent/paxosd/kernel/configuration kmod/core/config kmod/core/wire_config \
-	$(addprefix agent/common/,address config config_grants config_keys config_lines \
-	config_names plain_text whole_file))
-$(call safe,$(FILES)/program_dlm): $(call safe,agent/dlm/settings agent/dlm/fence/program \
-	$(addprefix agent/common/,config_lines config_table plain_text say))
+	$(SNAPSHOT) $(MEMBER))
+$(call safe,$(FILES)/program_dlm): $(call safe,agent/dlm/settings agent/fence.a $(BASE))
 $(call safe,$(FILES)/program_failover): $(call safe,agent/failover/settings \
-	agent/failover/floating_parse $(LIB) \
-	$(addprefix agent/common/,config_lines config_table placement placement_keys plain_text))
+	agent/failover/floating_parse $(RESOURCE))
 $(FILES_GATEWAYS): $(call safe,$(FILES)/config_gateway)
 $(call safe,$(FILES)/program_etcd): $(call safe,$(addprefix agent/gateway/etcd/,api dialect http \
-	pages prometheus) $(ETCD_GRPC) $(GATEWAY_BASE) $(GATEWAY_NET) selftests/agent/gateway/echo)
+	pages prometheus) $(ETCD_GRPC) $(GATEWAY) selftests/agent/gateway/echo)
 $(call safe,$(FILES)/program_zookeeper): $(call safe,$(ZOOKEEPER_SOURCES))
 $(call safe,$(FILES)/program_consul): \
 	$(call safe,$(filter-out %/consul/access.c %/consul/options.c,$(CONSUL_SOURCES)))

@@ -14,9 +14,9 @@
 #include <sys/param.h>
 #include <unistd.h>
 #include "agent.h"
-#include "common/crc.h"
-#include "common/snapshot_seal.h"
-#include "kernel/configuration.h"
+#include "base/crc.h"
+#include "snapshot/etcd_seal.h"
+#include "snapshot/configuration.h"
 #include "snapshot.h"
 #include "offline/request.h"
 #include "offline/restore.h"

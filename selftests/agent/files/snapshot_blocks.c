@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Files that no writer makes, although each block has the right checksum. Damage to bytes does
- * not lead to them. The reader must accept exactly those that storage/snapshot/file.h describes.
+ * not lead to them. The reader must accept exactly those that snapshot/file.h describes.
  */
 #include <endian.h>
 #include <regex.h>
 #include <string.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "snapshot.h"
 #include "storage/snapshot/content.h"
 

@@ -9,14 +9,14 @@
 #include <setjmp.h>
 #include <sys/mman.h>
 #include <unistd.h>
-#include "common/scratch.h"
+#include "base/scratch.h"
 #include "fuzz_migrate.h"
 #include "gateway/etcd/auth/messages.h"
-#include "gateway/etcd/migrate/commands.h"
-#include "gateway/etcd/migrate/image.h"
-#include "gateway/etcd/migrate/show.h"
-#include "gateway/etcd/migrate/target.h"
-#include "gateway/etcd/migrate/v2.h"
+#include "migrate/etcd/commands.h"
+#include "migrate/etcd/image.h"
+#include "migrate/show.h"
+#include "migrate/etcd/target.h"
+#include "migrate/etcd/v2.h"
 #include "gateway/store/space.h"
 #include "../../kmod/fuzz/text.h"
 

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0
 # The way from a client's socket to etcd's methods, without a store: echo.c has some.
 GATEWAY_SOURCES := $(addprefix agent/gateway/etcd/,api dialect http pages prometheus) \
-	$(ETCD_GRPC) $(GATEWAY_BASE) $(GATEWAY_NET) selftests/agent/gateway/echo
+	$(ETCD_GRPC) $(GATEWAY) selftests/agent/gateway/echo
 GATEWAY_CLIENT := selftests/agent/gateway/client selftests/agent/gateway/draw
 
 # Here each piece of an arena stands alone; selftests/agent/gateway/etcd_services has the real ones.
-GATEWAY_SAFE := $(patsubst %/arena.o,%/arena-alone.o,$(call safe,$(GATEWAY_SOURCES)))
+GATEWAY_SAFE := $(call safe,agent/gateway/arena-alone $(GATEWAY_SOURCES))
 $(call safe,agent/gateway/arena-alone): agent/gateway/arena.c Makefile
 	$(call compile,$(SANITIZE) -DARENA_ALONE)
 
 # The program itself, for clients that nobody here wrote.
-$(B)/gateway/paxos-etcd: $(call safe,agent/gateway/main) $(GATEWAY_SAFE)
+$(B)/gateway/paxos-etcd: $(GATEWAY_SAFE)
 	$(call link_safe,$(ETCD_LIBS))
 
 GATEWAY_TESTS := $(patsubst selftests/agent/gateway/%.c,$(B)/gateway/%, \
@@ -25,19 +25,17 @@ UNIT_TESTS += $(GATEWAY_TESTS)
 $(call safe,selftests/agent/gateway/llhttp): agent/gateway/net/http1/llhttp.c Makefile
 	$(call compile,$(SANITIZE) -idirafter $(LLHTTP_ROOT)/usr/include)
 $(B)/gateway/llhttp: $(call safe,$(addprefix selftests/agent/gateway/,llhttp test_http1) \
-		$(GATEWAY_CLIENT)) $(filter-out $(call safe,$(HTTP_SOURCE)),$(GATEWAY_SAFE))
+		$(GATEWAY_CLIENT)) $(GATEWAY_SAFE)
 	$(call link_safe,-lcmocka $(LLHTTP_ROOT)/usr/lib/*/libllhttp.a $(ETCD_LIBS))
 
 # In the way of selftests/kmod/fuzz, whose rules come first.
 $(call safe,selftests/kmod/fuzz/gateway): MORE_CFLAGS = -Iselftests/agent
 $(B)/fuzz/fuzz-gateway: $(call safe,selftests/kmod/fuzz/gateway $(GATEWAY_CLIENT) \
 	$(addprefix agent/gateway/,etcd/auth/cache etcd/auth/messages etcd/auth/ranges \
-		etcd/auth/password etcd/auth/token store/space worker)) $(GATEWAY_SAFE)
-$(call safe,selftests/agent/gateway/fuzz_migrate): MORE_CFLAGS = -Iagent/paxosd \
-	$(CORE_INCLUDES) -Wno-unused-parameter
+		etcd/auth/password etcd/auth/token)) $(GATEWAY_SAFE)
+$(call safe,selftests/agent/gateway/fuzz_migrate): MORE_CFLAGS = $(CORE_INCLUDES) -Wno-unused-parameter
 $(B)/fuzz/fuzz-gateway: $(KV_SAFE) $(call safe,selftests/agent/gateway/fuzz_migrate \
-	$(addprefix agent/gateway/etcd/migrate/,image import scan users view) \
-	$(filter agent/paxosd/% kmod/core/%,$(MIGRATE_SOURCES)))
+	$(addprefix agent/migrate/etcd/,image import scan users view) $(SNAPSHOT))
 $(B)/fuzz/fuzz-gateway: FUZZ_LIBS = $(ETCD_LIBS) -lisal $(call wrap,calloc errx free malloc warnx)
 FUZZ_MORE += gateway
 UNIT_TESTS += $(B)/fuzz/fuzz-gateway

@@ -8,9 +8,8 @@ LIB_WRAPS := $(SOCKET_WRAPS) clock_gettime timerfd_create timerfd_settime epoll_
 $(LIB_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/lib/,harness sockets clock) \
 		$(FAKE_SOURCES) $(LIB)) $(KV_SAFE)
 	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(LIB_WRAPS)))
-$(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway/store/store agent/common/metrics_page \
-	agent/gateway/store/rescue agent/gateway/net/pace agent/gateway/refusal agent/common/say)
-$(B)/selftests/agent/lib/test_dlm: $(call safe,agent/dlm/store)
+$(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway.a $(BASE))
+$(B)/selftests/agent/lib/test_dlm: $(call safe,agent/resource.a)
 $(B)/fuzz/fuzz-consul: $(call safe,$(addprefix selftests/agent/lib/,sockets clock) $(FAKE_SOURCES)) \
 	$(KV_SAFE)
 
@@ -21,13 +20,11 @@ unit-lib: $(LIB_TESTS)
 
 # The fuzzer of paxos-zookeeper uses the same sockets, in real time.
 FUZZ_ZOOKEEPER := $(addprefix selftests/kmod/fuzz/,zookeeper zookeeper_make) \
-	selftests/agent/lib/sockets $(basename $(FAKE_SOURCES) $(KV_SOURCES) \
-	$(filter-out %/main %/privsep %/group %/group_state %/service_group %/netlink \
-		kmod/%,$(ZOOKEEPER_SOURCES)))
+	selftests/agent/lib/sockets $(FAKE_SOURCES) $(KV_SOURCES) $(ZOOKEEPER_SOURCES)
 
 $(call safe,$(filter selftests/kmod/%,$(FUZZ_ZOOKEEPER))): \
 	BASE_CFLAGS = $(CORE_CFLAGS) -Iuapi -Iagent -Iselftests/agent
-$(B)/fuzz/fuzz-zookeeper: $(patsubst %/arena.o,%/arena-alone.o,$(call safe,$(FUZZ_ZOOKEEPER)))
+$(B)/fuzz/fuzz-zookeeper: $(call safe,agent/gateway/arena-alone $(FUZZ_ZOOKEEPER))
 $(B)/fuzz/fuzz-zookeeper: FUZZ_LIBS = -lcmocka $(ZOOKEEPER_LIBS) $(call wrap,$(SOCKET_WRAPS))
 FUZZ_MORE += zookeeper
 UNIT_TESTS += $(B)/fuzz/fuzz-zookeeper

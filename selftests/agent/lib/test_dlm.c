@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What agent/dlm/store.c promises beyond the library. */
+/* What agent/resource/store.c promises beyond the library. */
 #include "harness.h"
-#include "dlm/store.h"
+#include "resource/store.h"
 
 static int count(void *context, const struct store_pair *pair)
 {

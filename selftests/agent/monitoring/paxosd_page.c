@@ -7,7 +7,7 @@
 #include <linux/genetlink.h>
 #include "control/metrics.h"
 #include "control/usage.h"
-#include "base/warnings.h"
+#include "runtime/warnings.h"
 
 static struct nlmsghdr *begin(void *buffer)
 {

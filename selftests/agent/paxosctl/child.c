@@ -10,8 +10,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "child.h"
-#include "command.h"
+#include "paxosctl/cli/child.h"
+#include "paxosctl/cli/command.h"
 #include "test.h"
 
 #define PATIENCE_MS	20000

@@ -6,8 +6,8 @@
 #include <stddef.h>
 #include <string.h>
 #include <cmocka.h>
-#include "dlm.h"
-#include "print.h"
+#include "paxosctl/cli/print.h"
+#include "paxosctl/failover/dlm.h"
 #include "test.h"
 
 static const struct control_dlm three = {

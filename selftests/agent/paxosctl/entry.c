@@ -8,7 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "kv/core/entry.h"
-#include "store_entry.h"
+#include "paxosctl/log/store_entry.h"
 #include "test.h"
 
 static uint8_t bytes[KV_ENTRY_MAX];

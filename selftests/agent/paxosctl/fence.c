@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "fence.h"
-#include "print.h"
+#include "paxosctl/cli/print.h"
+#include "paxosctl/failover/fence.h"
 #include "test.h"
 
 static const struct fence_host host = {

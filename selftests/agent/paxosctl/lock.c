@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "kernel.h"
-#include "print.h"
-#include "recipe.h"
+#include "paxosctl/cli/kernel.h"
+#include "paxosctl/cli/print.h"
+#include "paxosctl/store/recipe.h"
 #include "test.h"
 
 #define PREFIX PAXOS_KEYS_LOCK "a/"

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <arpa/inet.h>
 #include <cmocka.h>
-#include "group.h"
-#include "status.h"
+#include "paxosctl/members/group.h"
+#include "paxosctl/monitor/status.h"
 #include "test.h"
 
 /* A stream into memory, and how much of it was already read. */

@@ -9,14 +9,14 @@
 #include <string.h>
 #include <arpa/inet.h>
 #include <cmocka.h>
-#include "group.h"
-#include "health.h"
-#include "log.h"
-#include "names.h"
-#include "propose.h"
-#include "status.h"
+#include "paxosctl/cli/names.h"
+#include "paxosctl/log/log.h"
+#include "paxosctl/log/propose.h"
+#include "paxosctl/members/group.h"
+#include "paxosctl/monitor/health.h"
+#include "paxosctl/monitor/status.h"
+#include "paxosctl/monitor/watch.h"
 #include "test.h"
-#include "watch.h"
 
 #define GROUP 7
 

@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "common/control.h"
-#include "kv.h"
-#include "print.h"
+#include "member/control.h"
+#include "paxosctl/cli/print.h"
+#include "paxosctl/store/kv.h"
 #include "test.h"
 
 #define GROUP 7

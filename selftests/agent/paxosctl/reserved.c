@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <string.h>
 #include <cmocka.h>
-#include "kv.h"
+#include "paxosctl/store/kv.h"
 #include "test.h"
 
 const struct stored *stored;

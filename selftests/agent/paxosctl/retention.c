@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <string.h>
 #include <cmocka.h>
-#include "retention.h"
+#include "paxosctl/backup/retention.h"
 #include "test.h"
 
 #define HOUR	3600L

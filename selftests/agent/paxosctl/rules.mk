@@ -2,7 +2,7 @@
 # Unit tests of paxosctl: one program, with a file for each subject.
 UNIT_TESTS += $(B)/paxosctl-test
 
-$(call safe,selftests/agent/paxosctl/%): MORE_CFLAGS = -Iagent/paxosctl $(PAXOSCTL_CFLAGS)
+$(call safe,selftests/agent/paxosctl/%): MORE_CFLAGS = $(PAXOSCTL_CFLAGS)
 $(call safe,selftests/agent/paxosctl/entry): BASE_CFLAGS += $(CORE_INCLUDES)
 
 $(B)/paxosctl-test: $(call safe,$(filter-out %/main.c,$(PAXOSCTL_SOURCES)) \

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "common/control.h"
-#include "kv.h"
+#include "member/control.h"
+#include "paxosctl/store/kv.h"
 #include "test.h"
 
 #define MIB (1ULL << 20)

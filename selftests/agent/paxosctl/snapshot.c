@@ -15,9 +15,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "archive.h"
-#include "destination.h"
-#include "print.h"
+#include "paxosctl/backup/archive.h"
+#include "paxosctl/backup/destination.h"
+#include "paxosctl/cli/print.h"
 #include "test.h"
 
 /* The @failing-th fsync() fails; @directories: how many were synced. */

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <string.h>
 #include <cmocka.h>
-#include "status.h"
+#include "paxosctl/monitor/status.h"
 #include "test.h"
 
 /* Member 1 of three has just started, on a module of version 1.3. */

@@ -9,9 +9,9 @@
 #include <time.h>
 #include <sys/sysmacros.h>
 #include <cmocka.h>
-#include "mapper.h"
+#include "paxosctl/failover/volume.h"
+#include "resource/mapper.h"
 #include "test.h"
-#include "volume.h"
 
 #define LONGEST	"0123456789012345678901234567890123456789012345678901234567890123"
 

@@ -2,8 +2,8 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include "common/config.h"
 #include "electorate.h"
+#include "member/config.h"
 
 #define NS		1000000ULL
 #define KERNEL_BEAT	100
@@ -14,7 +14,7 @@
 #define STALL		1000	/* PAXOS_STALL_US */
 #define RETRY		200	/* the first; PAXOS_RTO_*_US */
 #define RETRY_MAX	2000
-#define SHORT_INTERVAL	50	/* from here on as heart.c has it */
+#define SHORT_INTERVAL	50	/* from here on as heartbeat/thread.c has it */
 
 enum letter_type {
 	HEARTBEAT,

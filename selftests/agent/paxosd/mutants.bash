@@ -180,15 +180,15 @@ mutant recovery-keeps-nothing scenario/restore the_state_that_was_set_aside_is_w
 
 # A snapshot is named when it is complete. A corrupt one is logged, set aside and replaced.
 mutant snapshot-is-not-synced test_snapshot the_power_cut_at_any_call_leaves_none_or_all_of_it \
-	storage/snapshot/file.c 'return fdatasync(fd) ||' 'return fd < 0 ||'
+	agent/snapshot/file.c 'return fdatasync(fd) ||' 'return fd < 0 ||'
 mutant snapshot-name-is-not-synced test_snapshot the_power_cut_at_any_call_leaves_none_or_all_of_it \
-	storage/snapshot/file.c 'fsync(directory) ?' 'false ?'
+	agent/snapshot/file.c 'fsync(directory) ?' 'false ?'
 mutant copy-is-not-verified test_snapshot_fetch a_copy_that_lacks_its_end_gets_no_name \
 	sync/snapshot/fetch.c 'if (snapshot_verify(' 'if (0 < snapshot_verify('
 mutant damage-is-not-logged test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \
 	sync/snapshot/snapshot.c $'if (slot > snapshot->damaged)\n' $'if (false)\n'
 mutant damage-has-no-offset test_snapshot_thread a_corrupt_snapshot_gives_way_to_one_that_the_log_reaches \
-	storage/snapshot/file.c 'reader->path, at)' 'reader->path, at * 0)'
+	agent/snapshot/file.c 'reader->path, at)' 'reader->path, at * 0)'
 mutant damaged-snapshot-stays test_scrub the_newest_snapshot_survives_a_disk_that_reads_again_later \
 	sync/repair/scrub.c 'snapshot_rename(directory, reader->path, reader->fd, aside)' '0 * directory'
 mutant recovery-ignores-the-snapshot scenario/recover a_snapshot_that_is_ahead_of_the_log_is_kept \
@@ -243,11 +243,11 @@ mutant set-aside-is-not-synced test_snapshot_thread it_does_not_reload_while_the
 
 # A member counts for a promotion or a removal only if its disk can rebuild every subsystem.
 mutant ready-without-a-snapshot test_readiness a_trimmed_log_needs_a_snapshot_that_reaches_it \
-	readiness.c 'snapshots.slot) + 1' 'snapshots.slot) + 2'
+	heartbeat/readiness.c 'snapshots.slot) + 1' 'snapshots.slot) + 2'
 mutant pending-member-counts test_readiness a_trimmed_log_needs_a_snapshot_that_reaches_it \
-	readiness.c ' && !atomic_load(&replica.snapshots.stands)' ''
+	heartbeat/readiness.c ' && !atomic_load(&replica.snapshots.stands)' ''
 mutant empty-learner-counts test_readiness a_learner_with_an_empty_log_does_not_count \
-	readiness.c '!said->stored &&' 'false &&'
+	heartbeat/readiness.c '!said->stored &&' 'false &&'
 mutant unready-member-is-promoted net/admission hosts_that_have_only_the_log_are_not_promoted \
 	kmod/group/membership.c 'now->learners & next->voters & unready' 'false'
 mutant only-copy-is-removed net/admission the_only_copy_cannot_leave_whoever_leads \
@@ -265,7 +265,7 @@ mutant unseen-slots-are-plain test_snapshot_thread so_do_slots_that_it_does_not_
 
 # The log fits its space, and a member catches up whatever the others have trimmed.
 mutant unusable-blocks-count scenario/trim the_log_counts_only_blocks_that_it_can_get \
-	storage/snapshot/flush.c $'UNUSABLE_BLOCKS\t4096' 'UNUSABLE_BLOCKS 0'
+	agent/snapshot/flush.c $'UNUSABLE_BLOCKS\t4096' 'UNUSABLE_BLOCKS 0'
 mutant log-exceeds-its-space scenario/trim a_burst_of_twice_the_space_stays_within_it \
 	sync/log_space.c 'MIN(MAX(bound, usual), most)' 'MIN(MAX(bound, 2 * usual), most)'
 mutant trim-is-unannounced scenario/trim what_a_member_lacks_is_announced_before_it_goes \

@@ -11,7 +11,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "disk.h"
-#include "kernel/configuration.h"
+#include "snapshot/configuration.h"
 #include "sync/snapshot/advance.h"
 #include "sync/snapshot/unused_store.h"
 

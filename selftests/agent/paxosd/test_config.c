@@ -17,8 +17,8 @@
 #include <unistd.h>
 #include <arpa/inet.h>
 #include <cmocka.h>
-#include "common/config_keys.h"
 #include "disk.h"
+#include "member/config_keys.h"
 
 #define CLUSTER "00112233445566778899aabbccddeeff"
 #define SECRET "AAECAwQFBgcICQoLDA0ODw"

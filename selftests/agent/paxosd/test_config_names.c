@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "common/config.h"
 #include "disk.h"
+#include "member/config.h"
 #include "offline/first_config.h"
 #include "resolver.h"
 

@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "common/config.h"
+#include "member/config.h"
 #include "membership/election/detector.h"
 
 #define MS 1000ULL

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include "forget.h"
 #include "peer/challenge.h"
-#include "base/warnings.h"
+#include "runtime/warnings.h"
 
 #define NOW	1000000000000ULL
 #define NO	PAXOS_NL_ENCRYPTION_NO

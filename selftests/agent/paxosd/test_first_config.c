@@ -10,11 +10,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "common/config.h"
+#include "member/config.h"
 #include "disk.h"
 #include "offline/first_config.h"
 #include "kernel/members.h"
-#include "kernel/configuration.h"
+#include "snapshot/configuration.h"
 
 static char *directory;
 static char path[128];

@@ -8,7 +8,7 @@
 #include <sys/eventfd.h>
 #include <cmocka.h>
 #include "agent.h"
-#include "base/warnings.h"
+#include "runtime/warnings.h"
 
 static int module_says;
 

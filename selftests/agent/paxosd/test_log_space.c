@@ -22,7 +22,7 @@
 #include "sync/log_room.h"
 #include "sync/log_space.h"
 #include "storage/wal/trim.h"
-#include "base/warnings.h"
+#include "runtime/warnings.h"
 
 #define BOUND	(LOG_SPACE_SEGMENTS * SIZE)
 #define SIZE	(16 * WAL_BLOCK)	/* of a segment */

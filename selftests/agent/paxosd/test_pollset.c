@@ -10,7 +10,7 @@
 #include <sys/resource.h>
 #include <sys/time.h>
 #include <unistd.h>
-#include "base/pollset.h"
+#include "runtime/pollset.h"
 
 static struct pollset set;
 static struct pollfd events[3];

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "heart.h"
+#include "heartbeat/thread.h"
 
 static const struct group_state kernel = { .commit = 20, .voters = 1 };
 

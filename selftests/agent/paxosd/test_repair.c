@@ -7,7 +7,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <sys/stat.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "history.h"
 #include "sync/repair/bound.h"
 #include "storage/repair/mend.h"

@@ -13,7 +13,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "common/say.h"
+#include "base/say.h"
 
 static int standard_error, reads;
 static atomic_bool frozen;

@@ -15,10 +15,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "forget.h"
 #include "disk.h"
-#include "kernel/configuration.h"
+#include "snapshot/configuration.h"
 #include "storage/snapshot/content.h"
 #include "offline/request.h"
 #include "offline/restore.h"

@@ -15,13 +15,13 @@
 #include <cmocka.h>
 #include "agent.h"
 #include "disk.h"
-#include "base/progress.h"
-#include "storage/snapshot/flush.h"
+#include "runtime/progress.h"
+#include "snapshot/flush.h"
 #include "storage/snapshot/source.h"
 #include "sync/snapshot/pace.h"
 #include "sync/snapshot/pull.h"
 #include "storage/snapshot/verified.h"
-#include "base/warnings.h"
+#include "runtime/warnings.h"
 
 #define MIB	(1ULL << 20)
 #define GIB	(1ULL << 30)

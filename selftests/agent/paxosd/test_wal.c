@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "wal_fixture.h"
 
 #define FILES_MAX 16

@@ -6,10 +6,10 @@
 #include <stdint.h>
 #include <sys/param.h>
 #include <cmocka.h>
-#include "common/say.h"
-#include "common/store_ram.h"
+#include "base/say.h"
+#include "member/store_ram.h"
 #include "membership/ram.h"
-#include "base/warnings.h"
+#include "runtime/warnings.h"
 
 static unsigned int said[SAY_EVENTS];
 

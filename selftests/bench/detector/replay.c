@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "common/config.h"
+#include "member/config.h"
 #include "membership/election/detector.h"
 #include "trace.h"
 

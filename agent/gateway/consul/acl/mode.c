@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "common/say.h"
+#include "base/say.h"
 #include "gateway/consul/topic.h"
 #include "gateway/consul/update.h"
 #include "mode.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sodium.h>
 #include <time.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "gateway/consul/access.h"
 #include "gateway/consul/topic.h"
 #include "mode.h"

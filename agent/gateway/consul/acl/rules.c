@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Reads the text of a policy. Unknown words are errors: a misspelled "deny" rule must not vanish. */
 #include <string.h>
-#include "common/plain_text.h"
+#include "base/plain_text.h"
 #include "gateway/consul/hcl.h"
 #include "gateway/net/pace.h"
 #include "rights.h"

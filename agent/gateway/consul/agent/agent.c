@@ -2,7 +2,7 @@
 /* Starts and stops the agent, and brings the store in line with the service files. */
 #include <stdlib.h>
 #include "checks.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "commands.h"
 #include "gateway/consul/agent.h"
 #include "gateway/consul/presence.h"

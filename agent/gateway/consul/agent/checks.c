@@ -3,11 +3,11 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include "base/metrics.h"
+#include "base/plain_text.h"
+#include "base/say.h"
+#include "base/utf8.h"
 #include "checks.h"
-#include "common/metrics.h"
-#include "common/plain_text.h"
-#include "common/say.h"
-#include "common/utf8.h"
 #include "prober.h"
 
 #define INTERVAL_LEAST (SECOND / 10)

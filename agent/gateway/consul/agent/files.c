@@ -5,8 +5,8 @@
 #include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "base/plain_text.h"
 #include "checks.h"
-#include "common/plain_text.h"
 #include "files.h"
 #include "gateway/consul/hcl.h"
 #include "gateway/privsep/paths.h"

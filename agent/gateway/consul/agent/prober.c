@@ -2,8 +2,8 @@
 #include <errno.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "common/metrics.h"
-#include "common/say.h"
+#include "base/metrics.h"
+#include "base/say.h"
 #include "gateway/consul/options.h"
 #include "gateway/net/timer.h"
 #include "gateway/privsep/broker.h"

@@ -3,7 +3,7 @@
 #include <arpa/inet.h>
 #include <regex.h>
 #include <stdlib.h>
-#include "common/utf8.h"
+#include "base/utf8.h"
 #include "internal.h"
 
 #define URL "^[a-zA-Z]+://([-a-zA-Z0-9_.!~*'()%;:&=+$,]*@)?" \

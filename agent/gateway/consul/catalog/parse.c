@@ -2,7 +2,7 @@
 /* Validates the nodes, services and checks that clients send, and makes records of them. */
 #include <ctype.h>
 #include <inttypes.h>
-#include "common/utf8.h"
+#include "base/utf8.h"
 #include "gateway/refusal.h"
 #include "internal.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Chooses the member for each request, and tries the others when it fails. */
-#include "common/say.h"
+#include "base/say.h"
 #include "remote.h"
 
 /* Longer than the time between two renewals, by default. */

@@ -5,7 +5,7 @@
 /* An HTTP request to any member. attempt.c chooses one, and link.c talks to it. */
 
 #include <stdatomic.h>
-#include "common/address.h"
+#include "base/address.h"
 #include "gateway/consul/client.h"
 
 #define REMOTE_NONE	"No cluster leader: this client reaches none of its Servers"

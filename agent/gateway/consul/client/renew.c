@@ -5,8 +5,8 @@
  */
 #include <sodium.h>
 #include <sys/param.h>
-#include "common/plain_text.h"
-#include "common/say.h"
+#include "base/plain_text.h"
+#include "base/say.h"
 #include "gateway/consul/agent/checks.h"
 #include "gateway/consul/fleet.h"
 #include "gateway/consul/presence.h"

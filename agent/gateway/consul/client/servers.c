@@ -5,9 +5,9 @@
 #include <sodium.h>
 #include <stdatomic.h>
 #include <unistd.h>
-#include "common/metrics.h"
-#include "common/plain_text.h"
-#include "common/say.h"
+#include "base/metrics.h"
+#include "base/plain_text.h"
+#include "base/say.h"
 #include "gateway/net/place.h"
 #include "gateway/worker.h"
 #include "remote.h"

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 #include "../options.h"
-#include "common/metrics.h"
-#include "common/say.h"
+#include "base/metrics.h"
+#include "base/say.h"
 #include "forward.h"
 #include "gateway/buffer.h"
 #include "gateway/net/place.h"

@@ -4,7 +4,7 @@
 #include "../mirror.h"
 #include "../dns.h"
 #include "../options.h"
-#include "common/metrics.h"
+#include "base/metrics.h"
 #include "forward.h"
 #include "host.h"
 #include "server.h"

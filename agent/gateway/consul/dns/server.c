@@ -5,8 +5,8 @@
 #include <unistd.h>
 #include "../dns.h"
 #include "../options.h"
-#include "common/daemon.h"
-#include "common/say.h"
+#include "base/daemon.h"
+#include "base/say.h"
 #include "forward.h"
 #include "gateway/net/place.h"
 #include "roster.h"

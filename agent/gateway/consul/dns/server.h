@@ -9,7 +9,7 @@
 
 #include <stdbool.h>
 #include <systemd/sd-event.h>
-#include "common/address.h"
+#include "base/address.h"
 
 #define DNS_QUERY_MOST		1232
 #define DNS_RESPONSE_MOST	65535

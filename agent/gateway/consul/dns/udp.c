@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include "common/address.h"
+#include "base/address.h"
 #include "gateway/net/pace.h"
 #include "server.h"
 

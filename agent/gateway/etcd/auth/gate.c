@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "gate.h"
 #include "gateway/etcd/answer.h"
 #include "gateway/etcd/grpc/protobuf.h"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "common/base64.h"
+#include "base/base64.h"
 #include "gateway/gateway.h"
 #include "password.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
+#include "base/say.h"
 #include "cache.h"
-#include "common/say.h"
 #include "gateway/gateway.h"
 #include "gateway/store/scan.h"
 #include "sync.h"

@@ -2,7 +2,7 @@
 #include <endian.h>
 #include <sodium.h>
 #include <stddef.h>
-#include "common/base64.h"
+#include "base/base64.h"
 #include "token.h"
 
 #define BASE64	sodium_base64_VARIANT_URLSAFE_NO_PADDING

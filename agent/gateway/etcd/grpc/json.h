@@ -7,7 +7,7 @@
  * base64, and what is 0 is left out.
  */
 
-#include "common/json.h"
+#include "base/json.h"
 #include "gateway/buffer.h"
 #include "message.h"
 
@@ -19,7 +19,7 @@
 const char *json_read(const struct message *message, void *to, struct bytes text,
 		      size_t *used, struct arena *arena);
 
-/* From now on, the functions of common/json.h add to @out. */
+/* From now on, the functions of base/json.h add to @out. */
 void json_into(struct buffer *out);
 void json_message(const char *name, const struct message *message, const void *from);
 /* Take back the line break that ended the outermost object. */

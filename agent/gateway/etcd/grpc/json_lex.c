@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include "common/utf8.h"
+#include "base/utf8.h"
 #include "json_lex.h"
 
 bool lex_fails(struct lexer *lexer, const char *format, ...)

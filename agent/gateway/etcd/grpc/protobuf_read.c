@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
-#include "common/utf8.h"
+#include "base/utf8.h"
 #include "protobuf.h"
 
 enum wire {

@@ -3,13 +3,13 @@
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
-#include "base/wait.h"
-#include "kernel/configuration.h"
 #include "kernel/members.h"
 #include "membership/admission/contacts.h"
 #include "membership/membership.h"
 #include "peer/keys.h"
 #include "peer/route.h"
+#include "runtime/wait.h"
+#include "snapshot/configuration.h"
 #include "storage/wal/summary.h"
 
 /* Besides one interval. After this host was down, the others repeat ARP only once a second. */

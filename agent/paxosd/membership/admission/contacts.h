@@ -13,7 +13,7 @@
  * long as the configuration file has it. The same holds for "#" and a former id.
  */
 
-#include "common/address.h"
+#include "base/address.h"
 
 #define CONTACTS_FILE "contacts"
 

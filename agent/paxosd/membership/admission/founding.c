@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
-#include "common/relay.h"
+#include "member/relay.h"
 #include "membership/admission/claim.h"
 #include "membership/admission/founding.h"
 #include "membership/membership.h"

@@ -3,8 +3,8 @@
 #include <errno.h>
 #include <stdbool.h>
 #include <string.h>
-#include "common/crc.h"
-#include "common/say.h"
+#include "base/crc.h"
+#include "base/say.h"
 #include "kernel/group.h"
 #include "membership/admission/heard.h"
 #include "membership/membership.h"

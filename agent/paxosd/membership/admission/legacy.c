@@ -4,15 +4,15 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-#include "base/wait.h"
-#include "common/say.h"
-#include "kernel/configuration.h"
+#include "base/say.h"
 #include "kernel/group.h"
 #include "membership/admission/legacy.h"
 #include "membership/membership.h"
 #include "peer/challenge.h"
 #include "peer/keys.h"
 #include "peer/route.h"
+#include "runtime/wait.h"
+#include "snapshot/configuration.h"
 
 #define NS_PER_MS 1000000ULL
 

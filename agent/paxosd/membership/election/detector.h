@@ -52,7 +52,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <linux/paxos.h>
-#include "common/detector_settings.h"
+#include "member/detector_settings.h"
 
 #define DETECTOR_RECUR_US	3600000000ULL
 #define DETECTOR_PHASES		8

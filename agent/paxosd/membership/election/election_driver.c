@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "membership/election/election_driver.h"
 #include "membership/election/reach.h"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "base/warnings.h"
 #include "membership/election/leadership.h"
 #include "membership/health/health.h"
 #include "membership/health/judge.h"
 #include "membership/health/vitals.h"
+#include "runtime/warnings.h"
 
 #define LOOK_NS		(450 * MS)
 #define CUT_NS		(1500 * MS)	/* without a heartbeat */

@@ -4,7 +4,7 @@
 
 /* Gathers the facts for judge.h, and raises warnings for faults that last. The heart thread's. */
 
-#include "common/control.h"
+#include "member/control.h"
 #include "membership/membership.h"
 
 /* @heartbeat is a member's newest. */

@@ -7,7 +7,7 @@
  * facts, as far as heartbeats reach it, so every host names the same causes. No sockets, no clocks.
  */
 
-#include "common/control.h"
+#include "member/control.h"
 #include "peer/heartbeat.h"
 
 #define STALLED_MS	2000

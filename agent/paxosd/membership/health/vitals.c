@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sys/param.h>
-#include "base/warnings.h"
-#include "common/mutex.h"
+#include "base/mutex.h"
 #include "membership/election/leadership.h"
 #include "membership/health/loss.h"
 #include "membership/health/vitals.h"
+#include "runtime/warnings.h"
 
 /* Kernels that do not lead only probe each other, so at 25 % loss they often miss a second. */
 #define CUT_MS		2000

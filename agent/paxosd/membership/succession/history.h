@@ -2,9 +2,9 @@
 #ifndef _PAXOSD_SUCCESSION_HISTORY_H
 #define _PAXOSD_SUCCESSION_HISTORY_H
 
-/* The keys below dlm/history/ that the agents write. common/inert.h has the others. */
+/* The keys below dlm/history/ that the agents write. resource/inert.h has the others. */
 
-#include "common/inert.h"
+#include "resource/inert.h"
 
 /* Each is followed by the id of another cluster. */
 #define HISTORY_NOTICE		INERT_KEYS "notice/"	/* the keys for notices to that former one */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <stdlib.h>
-#include "base/warnings.h"
-#include "common/mutex.h"
+#include "base/mutex.h"
 #include "membership/succession/succeeded.h"
+#include "runtime/warnings.h"
 #include "storage/storage.h"
 
 #define RESUMES_MAX 8

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <stdlib.h>
-#include "base/process.h"
-#include "base/warnings.h"
-#include "common/mutex.h"
+#include "base/mutex.h"
 #include "membership/succession/successor.h"
+#include "runtime/process.h"
+#include "runtime/warnings.h"
 #include "storage/wal/wal.h"
 
 #define FORMERS_MAX	8	/* the latest; each recovery adds one */

@@ -9,11 +9,11 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
-#include "common/crc.h"
-#include "kernel/configuration.h"
+#include "base/crc.h"
+#include "snapshot/configuration.h"
+#include "snapshot/flush.h"
 #include "storage/repair/mend.h"
 #include "storage/repair/swap.h"
-#include "storage/snapshot/flush.h"
 #include "storage/wal/summary.h"
 #include "storage/wal/trim.h"
 #include "sync/repair/bound.h"

@@ -2,9 +2,9 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include "base/progress.h"
+#include "runtime/progress.h"
+#include "snapshot/flush.h"
 #include "storage/snapshot/content.h"
-#include "storage/snapshot/flush.h"
 
 _Static_assert(SNAPSHOT_CHECKPOINT_MAX == WAL_CHECKPOINT_MAX, "it goes from one to the other");
 _Static_assert(FLUSH_LOG_RESERVE == 4 * WAL_SEGMENT_SIZE, "snapshots leave four segments free");

@@ -2,7 +2,7 @@
 #ifndef _PAXOSD_SNAPSHOT_CONTENT_H
 #define _PAXOSD_SNAPSHOT_CONTENT_H
 
-#include "storage/snapshot/file.h"
+#include "snapshot/file.h"
 #include "storage/wal/wal.h"
 
 /* What a whole file holds. @mark: SNAPSHOT_STALE and SNAPSHOT_RESCUED. */

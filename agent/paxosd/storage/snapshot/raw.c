@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "storage/snapshot/file.h"
-#include "storage/snapshot/flush.h"
+#include "snapshot/file.h"
+#include "snapshot/flush.h"
 #include "storage/snapshot/raw.h"
 
 int snapshot_open_raw(int directory, uint64_t slot, uint64_t *size)

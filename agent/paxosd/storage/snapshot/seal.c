@@ -4,9 +4,9 @@
 #include <sodium.h>
 #include <string.h>
 #include <unistd.h>
-#include "base/progress.h"
-#include "common/say.h"
-#include "common/snapshot_seal.h"
+#include "base/say.h"
+#include "runtime/progress.h"
+#include "snapshot/etcd_seal.h"
 #include "storage/snapshot/seal.h"
 
 #define BBOLT_MAGIC	0xed0cdaed

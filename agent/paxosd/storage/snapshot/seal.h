@@ -2,7 +2,7 @@
 #ifndef _PAXOSD_SNAPSHOT_SEAL_H
 #define _PAXOSD_SNAPSHOT_SEAL_H
 
-/* What etcd's tools leave in a backup; see common/snapshot_seal.h. */
+/* What etcd's tools leave in a backup; see snapshot/etcd_seal.h. */
 
 #include <stdbool.h>
 #include <stdint.h>

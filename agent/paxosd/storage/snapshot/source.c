@@ -11,12 +11,12 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "base/progress.h"
-#include "common/gunzip.h"
-#include "common/json.h"
-#include "common/say.h"
-#include "common/scratch.h"
-#include "common/snapshot_seal.h"
+#include "base/gunzip.h"
+#include "base/json.h"
+#include "base/say.h"
+#include "base/scratch.h"
+#include "runtime/progress.h"
+#include "snapshot/etcd_seal.h"
 #include "storage/snapshot/content.h"
 #include "storage/snapshot/source.h"
 

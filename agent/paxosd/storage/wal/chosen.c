@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "storage/wal/chosen.h"
 
 __attribute__((format(printf, 2, 3)))

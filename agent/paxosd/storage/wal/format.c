@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "storage/wal/wal.h"
 
 char *wal_cluster_name(char name[WAL_CLUSTER_NAME_SIZE],

@@ -2,7 +2,7 @@
 #include <endian.h>
 #include <stdlib.h>
 #include <string.h>
-#include "common/mutex.h"
+#include "base/mutex.h"
 #include "storage/wal/index.h"
 
 void wal_index_init(struct wal_index *index)

@@ -18,7 +18,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "storage/wal/segment.h"
 #include "storage/wal/wal.h"
 

@@ -29,7 +29,7 @@
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
-#include "common/crc.h"
+#include "base/crc.h"
 #include "storage/wal/file.h"
 #include "storage/wal/index.h"
 #include "storage/wal/trim.h"

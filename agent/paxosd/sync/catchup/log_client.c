@@ -17,13 +17,13 @@
 #include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "base/progress.h"
-#include "base/wait.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel/group.h"
 #include "kernel/kernel_learn.h"
 #include "peer/frame.h"
 #include "peer/log_client.h"
+#include "runtime/progress.h"
+#include "runtime/wait.h"
 #include "sync/replica.h"
 
 #define PATIENCE_MS	10000

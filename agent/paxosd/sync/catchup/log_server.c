@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "peer/server.h"
 #include "storage/snapshot/content.h"
 #include "storage/snapshot/raw.h"

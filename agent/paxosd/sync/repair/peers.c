@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include <string.h>
-#include "common/wrong.h"
-#include "kernel/configuration.h"
+#include "base/wrong.h"
 #include "kernel/members.h"
 #include "membership/admission/heard.h"
 #include "peer/keys.h"
 #include "peer/route.h"
+#include "snapshot/configuration.h"
 #include "storage/machine.h"
 #include "sync/repair/peers.h"
 #include "sync/replica.h"

@@ -7,9 +7,9 @@
 #include <sys/eventfd.h>
 #include <sys/param.h>
 #include <unistd.h>
-#include "base/systemd.h"
-#include "base/wait.h"
-#include "base/warnings.h"
+#include "runtime/systemd.h"
+#include "runtime/wait.h"
+#include "runtime/warnings.h"
 #include "storage/repair/swap.h"
 #include "storage/snapshot/store.h"
 #include "sync/repair/peers.h"

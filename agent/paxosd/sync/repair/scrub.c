@@ -9,9 +9,9 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/param.h>
-#include "base/wait.h"
-#include "base/warnings.h"
 #include "membership/admission/generation.h"
+#include "runtime/wait.h"
+#include "runtime/warnings.h"
 #include "storage/repair/scan.h"
 #include "storage/snapshot/raw.h"
 #include "storage/snapshot/store.h"

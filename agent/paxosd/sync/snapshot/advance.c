@@ -16,8 +16,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
-#include "base/progress.h"
-#include "common/say.h"
+#include "base/say.h"
+#include "runtime/progress.h"
 #include "sync/snapshot/advance.h"
 #include "sync/snapshot/unused_store.h"
 

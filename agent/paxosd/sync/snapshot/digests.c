@@ -9,9 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
-#include "base/warnings.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel/group.h"
+#include "runtime/warnings.h"
 #include "storage/snapshot/store.h"
 #include "sync/replica.h"
 

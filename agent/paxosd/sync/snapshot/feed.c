@@ -11,10 +11,10 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
-#include "base/progress.h"
-#include "base/wait.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel/kernel_learn.h"
+#include "runtime/progress.h"
+#include "runtime/wait.h"
 #include "storage/snapshot/raw.h"
 #include "storage/snapshot/verified.h"
 #include "storage/wal/chosen.h"

@@ -10,10 +10,10 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
-#include "base/progress.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "peer/log_client.h"
-#include "storage/snapshot/flush.h"
+#include "runtime/progress.h"
+#include "snapshot/flush.h"
 #include "storage/snapshot/raw.h"
 #include "storage/snapshot/store.h"
 #include "storage/snapshot/verified.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <sys/param.h>
-#include "base/warnings.h"
+#include "runtime/warnings.h"
 #include "sync/replica.h"
 #include "sync/snapshot/pace.h"
 

@@ -2,9 +2,9 @@
 #include <errno.h>
 #include <sys/param.h>
 #include <time.h>
-#include "base/progress.h"
-#include "base/wait.h"
-#include "common/wrong.h"
+#include "base/wrong.h"
+#include "runtime/progress.h"
+#include "runtime/wait.h"
 #include "sync/replica.h"
 #include "sync/snapshot/pull.h"
 

@@ -14,8 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include "common/mutex.h"
-#include "common/say.h"
+#include "base/mutex.h"
+#include "base/say.h"
 #include "kernel/group.h"
 #include "storage/snapshot/store.h"
 #include "storage/snapshot/verified.h"

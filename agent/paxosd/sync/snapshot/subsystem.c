@@ -11,9 +11,9 @@
 #include <string.h>
 #include <unistd.h>
 #include <linux/genetlink.h>
-#include "base/warnings.h"
-#include "common/say.h"
+#include "base/say.h"
 #include "kernel/kv_lookup.h"
+#include "runtime/warnings.h"
 #include "sync/replica.h"
 #include "sync/snapshot/subsystem.h"
 #include "sync/snapshot/unused_store.h"

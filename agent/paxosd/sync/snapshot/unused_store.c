@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
-#include "base/wait.h"
-#include "common/crc.h"
+#include "base/crc.h"
+#include "runtime/wait.h"
 #include "sync/replica.h"
 #include "sync/snapshot/unused_store.h"
 

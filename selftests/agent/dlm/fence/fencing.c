@@ -12,8 +12,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "common/say.h"
-#include "dlm/fence/fence.h"
+#include "base/say.h"
+#include "fence/fence.h"
 
 static void set(struct fence_settings *settings, char *text, const char **options,
 		const char **disks)

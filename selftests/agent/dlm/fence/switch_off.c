@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
-#include "dlm/fence/program.h"
+#include "fence/program.h"
 
 int main(int argc, char **argv)
 {

@@ -5,7 +5,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <cmocka.h>
-#include "dlm/fence/decide.h"
+#include "fence/decide.h"
 
 static const struct fence_host bare = { .id = 3, .life = 1, .name = "three" };
 static const struct fence_host watched = {

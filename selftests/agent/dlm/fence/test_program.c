@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "dlm/fence/program.h"
+#include "fence/program.h"
 
 static const struct fence_host three = { .id = 3, .life = 1, .name = "three" };
 

@@ -10,7 +10,7 @@
 #include <sys/ioctl.h>
 #include <cmocka.h>
 #include <linux/watchdog.h>
-#include "dlm/fence/watchdog.h"
+#include "fence/watchdog.h"
 
 /* @least: the shortest time-out that it takes; 0: it cannot be set */
 static struct fake {

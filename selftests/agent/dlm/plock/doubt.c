@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "dlm/store.h"
+#include "resource/store.h"
 
 #define ITEMS	4
 #define LATER	8	/* calls at most */

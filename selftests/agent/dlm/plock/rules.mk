@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-# Tests of agent/dlm/store.c and of the server of POSIX locks.
+# Tests of agent/resource/store.c and of the server of POSIX locks.
 PLOCK_LOCKS := agent/dlm/plock/locks agent/dlm/plock/value
-PLOCK_STORE := agent/dlm/store agent/common/say $(LIB)
+PLOCK_STORE := $(RESOURCE)
 TEST_PROGRAMS += $(B)/net/storing $(B)/net/plocking $(B)/net/posix
 UNIT_TESTS += $(B)/selftests/agent/dlm/plock/test_locks $(B)/fuzz/fuzz-plock
 

@@ -19,7 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "dlm/store.h"
+#include "resource/store.h"
 
 static struct store store;
 

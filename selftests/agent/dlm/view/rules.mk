@@ -6,7 +6,5 @@ UNIT_TESTS += $(VIEW_TESTS)
 $(VIEW_TESTS): $(B)/%: $(call safe,%)
 	$(call link_safe,-lcmocka -lsodium -lsystemd -lpthread)
 $(B)/selftests/agent/dlm/view/test_view: $(call safe,selftests/agent/dlm/view/hosts agent/dlm/view)
-$(B)/selftests/agent/dlm/view/test_settings: $(call safe,agent/dlm/settings agent/dlm/fence/program \
-	$(addprefix agent/common/,config_lines config_table plain_text say))
-$(B)/selftests/agent/dlm/view/test_metrics: $(call safe,agent/dlm/status_page \
-	agent/common/metrics_page)
+$(B)/selftests/agent/dlm/view/test_settings: $(call safe,agent/dlm/settings agent/fence.a $(BASE))
+$(B)/selftests/agent/dlm/view/test_metrics: $(call safe,agent/dlm/status_page $(BASE))

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0
 # The program under the sanitizers, for api_*.py. Each piece of an arena stands alone.
-CONSUL_SAFE := $(patsubst %/arena.o,%/arena-alone.o,$(call safe,$(CONSUL_SOURCES)))
+CONSUL_SAFE := $(call safe,agent/gateway/arena-alone $(CONSUL_SOURCES))
 $(B)/gateway/paxos-consul: $(CONSUL_SAFE)
 	$(call link_safe,$(CONSUL_LIBS))
 
 CONSUL_TESTS := $(B)/gateway/test_consul_files $(B)/gateway/test_consul_keys
 UNIT_TESTS += $(CONSUL_TESTS)
-$(CONSUL_TESTS): $(B)/gateway/%: $(call safe,selftests/agent/gateway/consul/%) \
-	$(filter-out %/gateway/main.o,$(CONSUL_SAFE))
+$(CONSUL_TESTS): $(B)/gateway/%: $(call safe,selftests/agent/gateway/consul/%) $(CONSUL_SAFE)
 	$(call link_safe,-lcmocka $(CONSUL_LIBS))
 
 # In the way of selftests/kmod/fuzz, whose rules come first.
@@ -34,8 +33,7 @@ $(B)/fuzz/fuzz-probe: FUZZ_LIBS = $(CONSUL_PROBE_LIBS) \
 CONSUL_WRAPS := sd_event_now sd_event_add_time sd_event_add_time_relative \
 	sd_event_source_set_time paths_list paths_open_in broker_send accept4 randombytes_buf say_about
 $(B)/fuzz/fuzz-consul: $(call safe,$(addprefix $(CONSUL_FUZZ)/,consul dns host make outside)) \
-	$(filter-out $(patsubst %,\%/%.o,main privsep group group_state service_group netlink \
-		worker),$(CONSUL_SAFE))
+	$(CONSUL_SAFE)
 $(B)/fuzz/fuzz-consul: FUZZ_LIBS = -lcmocka -lldns $(CONSUL_LIBS) \
 	$(call wrap,$(LIB_WRAPS) $(CONSUL_WRAPS))
 $(call safe,$(CONSUL_FUZZ)/make): MORE_CFLAGS = -Wno-missing-field-initializers

@@ -3,9 +3,7 @@
 ETCD_AUTH_TESTS := $(addprefix $(B)/selftests/agent/gateway/etcd_auth/, \
 	test_gate test_ranges test_worker)
 ETCD_AUTH := $(addprefix agent/gateway/etcd/auth/,cache errors gate lease_keys messages \
-	rules sync token) agent/gateway/etcd/api agent/common/say agent/common/plain_text \
-	$(addprefix agent/gateway/,arena pool refusal net/call) agent/common/metrics_page \
-	$(addprefix agent/gateway/,buffer store/consistency store/scan store/space) \
+	rules sync token) agent/gateway/etcd/api agent/gateway.a $(BASE) \
 	$(addprefix agent/gateway/etcd/grpc/,message protobuf_read protobuf_write)
 
 $(ETCD_AUTH_TESTS): $(B)/%: $(call safe,% agent/gateway/etcd/auth/ranges)
@@ -21,7 +19,7 @@ FUZZ_MORE += auth
 UNIT_TESTS += $(B)/fuzz/fuzz-auth
 ETCD_AUTH_FUZZ := $(call safe,$(addprefix selftests/agent/gateway/etcd_auth/,fuzz host model))
 $(ETCD_AUTH_FUZZ): MORE_CFLAGS = -Wno-unused-parameter -Wno-missing-field-initializers
-$(B)/fuzz/fuzz-auth: $(ETCD_AUTH_FUZZ) $(call safe,$(filter-out %/main %/main.c,$(ETCD_SOURCES)))
+$(B)/fuzz/fuzz-auth: $(ETCD_AUTH_FUZZ) $(call safe,$(ETCD_SOURCES))
 $(B)/fuzz/fuzz-auth: FUZZ_LIBS = $(ETCD_LIBS) $(call wrap,auth_admin crypt_rn kv_delete_range \
 	kv_put kv_range randombytes_buf store_ask store_forget store_group store_seen worker_add \
 	worker_measure worker_new)

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <linux/genetlink.h>
-#include "common/netlink.h"
 #include "gateway/store/group.h"
 #include "gateway/store/store.h"
 #include "kernel.h"
 #include "lib/client.h"
+#include "member/netlink.h"
 
 #define CALLS	 65536
 #define LEASES	 64

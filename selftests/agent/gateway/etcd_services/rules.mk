@@ -4,23 +4,14 @@ ETCD_SERVICE_TESTS := $(patsubst selftests/agent/gateway/etcd_services/%.c, \
 	$(B)/selftests/agent/gateway/etcd_services/%,$(wildcard selftests/agent/gateway/etcd_services/test_*.c))
 ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate cluster \
 	election keep_alive kv lease lock maintenance observe range services txn \
-	txn_answer txn_check txn_plan txn_write watch watch_events) \
-	$(addprefix agent/gateway/etcd/,health probe) \
-	$(addprefix agent/gateway/,arena pool refusal) \
-	$(addprefix agent/gateway/etcd/grpc/,message protobuf_read protobuf_write) \
-	$(addprefix agent/gateway/store/,batch consistency hub leader length pull scan space) \
-	agent/gateway/buffer $(GATEWAY_SPANS)
-ETCD_SERVICES += agent/gateway/etcd/auth/messages selftests/agent/gateway/etcd_services/no_auth
-ETCD_SERVICES += agent/gateway/etcd/snapshot $(GATEWAY_BACKUP) agent/gateway/worker \
-	agent/common/control_ask \
-	agent/gateway/etcd/move_leader agent/gateway/store/group agent/gateway/etcd/lease_time \
-	agent/gateway/etcd/privileged selftests/agent/gateway/etcd_services/no_broker \
-	$(addprefix agent/common/,config_lines group_state plain_text say service_group whole_file)
+	txn_answer txn_check txn_plan txn_write watch watch_events health probe \
+	grpc/message grpc/protobuf_read grpc/protobuf_write auth/messages snapshot move_leader \
+	lease_time privileged) agent/gateway.a $(MEMBER) \
+	$(addprefix selftests/agent/gateway/etcd_services/,no_auth no_broker)
 
 $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/agent \
 	$(CORE_INCLUDES)
-$(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% $(ETCD_SERVICES) agent/common/address \
-		agent/common/netlink $(addprefix agent/lib/,decode encode module_missing) \
+$(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% $(ETCD_SERVICES) agent/lib/decode agent/lib/encode \
 		$(addprefix selftests/agent/gateway/etcd_services/,kernel client pace))
 	$(call link_safe,-lcmocka -lmnl -lsodium -lsystemd $(call wrap,$(ETCD_WRAPS)))
 

@@ -5,8 +5,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 #include "client.h"
-#include "common/control_snapshot.h"
-#include "common/lease_times.h"
 #include "gateway/backup/backup.h"
 #include "gateway/etcd/answer.h"
 #include "gateway/etcd/move_leader.h"
@@ -17,6 +15,8 @@
 #include "gateway/store/group.h"
 #include "gateway/store/leader.h"
 #include "gateway/store/store.h"
+#include "member/control_snapshot.h"
+#include "member/lease_times.h"
 
 /* What the kernel says of the group, and to a transfer. */
 static struct status {

@@ -12,9 +12,9 @@
 #include <ftw.h>
 #include <poll.h>
 #include <pthread.h>
-#include "common/control_snapshot.h"
-#include "common/say.h"
-#include "common/whole_file.h"
+#include "member/control_snapshot.h"
+#include "base/say.h"
+#include "base/whole_file.h"
 #include "gateway/etcd/privileged.h"
 #include "gateway/privsep/group.h"
 #include "gateway/privsep/paths.h"

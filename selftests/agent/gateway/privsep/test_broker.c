@@ -12,8 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "common/control_snapshot.h"
-#include "common/whole_file.h"
+#include "base/whole_file.h"
 #include "gateway/etcd/privileged.h"
 #include "gateway/privsep/broker.h"
 #include "gateway/privsep/group.h"
@@ -22,6 +21,7 @@
 #include "gateway/privsep/resolve.h"
 #include "gateway/store/group.h"
 #include "gateway/store/scope.h"
+#include "member/control_snapshot.h"
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The commands that become entries, as in kmod/kv/netlink/change.c and call.c. */
 #include <linux/paxos_keys.h>
-#include "common/store_ram.h"
 #include "fake.h"
 #include "kv/core/inherited.h"
+#include "member/store_ram.h"
 
 #define ANSWER_REST	160	/* KV_ANSWER */
 

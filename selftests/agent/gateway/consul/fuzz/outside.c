@@ -4,7 +4,7 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "common/say.h"
+#include "base/say.h"
 #include "gateway/consul/dns/server.h"
 #include "gateway/consul/options.h"
 #include "gateway/consul/probe/protocol.h"

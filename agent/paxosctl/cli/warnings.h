@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSCTL_WARNINGS_H
+#define _PAXOSCTL_WARNINGS_H
+
+/* What a group's agent warns of. The thresholds and the words are the agent's. */
+
+#include "member/control.h"
+
+/* ms to wait for the agent. A display must not hang with it; a verdict waits. */
+#define WARNINGS_GLANCE		250
+#define WARNINGS_VERDICT	CONTROL_PATIENCE_MS
+
+/**
+ * struct warnings - the agent's answer
+ * @known: there is one; an agent of version 1.3 or older gives none
+ * @silent: an agent runs, but did not answer in time
+ * @list: empty unless @known
+ * @judged: there is @health, too; otherwise that has no members or causes
+ */
+struct warnings {
+	bool known;
+	bool silent;
+	struct control_warnings list;
+	bool judged;
+	struct control_health health;
+};
+
+void warnings_get(uint32_t group, unsigned int ms, struct warnings *warnings);
+/* The text of the most serious critical warning, or NULL. */
+const char *warnings_critical(const struct warnings *warnings);
+/* A copy for testing is meant to stay inert. */
+bool warning_is_note(const struct control_warning *warning);
+/* The text with which any member warns of two hosts with one id, or NULL. */
+const char *warnings_second_host(const struct warnings *warnings);
+/* Is there a fault, or less redundancy than there should be? */
+bool warnings_degraded(const struct warnings *warnings);
+/* One indented line each. */
+void warnings_print(const struct warnings *warnings);
+/* The same, after the faults on all hosts and before the notes. */
+void warnings_print_causes(const struct warnings *warnings);
+/* The keys "warnings", "survives", "should_survive" and "causes". */
+void warnings_json(const struct warnings *warnings);
+
+#endif

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: GPL-2.0
+/* dlm: the lockspaces of the kernel's DLM, who is in them, and what they wait for. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include "dlm.h"
+#include "paxosctl/cli/view.h"
+
+const struct option_spec dlm_options[] = { OPTION_GROUP, OPTION_END };
+
+static const char *const states[LOCKSPACE_STATES] = {
+	[LOCKSPACE_ELSEWHERE] = "elsewhere",
+	[LOCKSPACE_RUNS] = "runs",
+	[LOCKSPACE_JOINS] = "joins",
+	[LOCKSPACE_LEAVES] = "leaves",
+	[LOCKSPACE_CHANGES] = "changes",
+};
+
+static const char *state_of(const struct control_lockspace *ls)
+{
+	if (ls->recovers && ls->state == LOCKSPACE_RUNS)
+		return "recovers";
+	return ls->state < LOCKSPACE_STATES ? states[ls->state] : "unknown";
+}
+
+/* "1 2 5" */
+static void cell_hosts(struct table *table, uint64_t hosts)
+{
+	char text[PAXOS_NL_MEMBERS_MAX * 3 + 1] = "-";
+	size_t n = 0;
+	unsigned int i;
+
+	for (i = 0; i < PAXOS_NL_MEMBERS_MAX; i++)
+		if (hosts >> i & 1)
+			n += sprintf(text + n, "%s%u", n ? " " : "", i + 1);
+	table_cell(table, "%s", text);
+}
+
+static void print_reason(const char *name, const char *why, uint64_t since)
+{
+	char time[DURATION_SIZE];
+
+	if (!why[0])
+		return;
+	if (name)
+		print_escaped(name, strlen(name));
+	print("%swaits ", name ? " " : "");
+	print_escaped(why, strlen(why));
+	if (since)
+		print(" (so far %s)", print_duration(time, since * 1000000));
+	print("\n");
+}
+
+static void print_text(uint32_t group, const char *reason,
+		       const struct control_dlm *dlm,
+		       const struct control_lockspace *lockspaces)
+{
+	static const char *const heads[] = {
+		"LOCKSPACE", "STATE", "MEMBERS", "DEAD", "GENERATION",
+	};
+	struct table table = { .columns = 5, .right = 0x10 };
+	uint32_t i;
+
+	print("group %" PRIu32 ": %s%s, this is host %u%s\n", group,
+	      dlm->cluster[0] ? "cluster " : "fencing only, without the DLM",
+	      dlm->cluster, dlm->self, dlm->armed ?
+	      ", which restarts if it loses its lease" : "");
+	if (reason[0])
+		print("%s\n", reason);
+	print_reason(NULL, dlm->why, 0);
+	if (!dlm->n)
+		return;
+	for (i = 0; i < table.columns; i++)
+		table_cell(&table, "%s", heads[i]);
+	for (i = 0; i < dlm->n; i++) {
+		table_escaped(&table, lockspaces[i].name);
+		table_cell(&table, "%s", state_of(&lockspaces[i]));
+		cell_hosts(&table, lockspaces[i].members);
+		cell_hosts(&table, lockspaces[i].lost);
+		table_cell(&table, "%" PRIu64, lockspaces[i].generation);
+	}
+	table_print(&table, "");
+	for (i = 0; i < dlm->n; i++)
+		print_reason(lockspaces[i].name, lockspaces[i].why,
+			     lockspaces[i].since);
+}
+
+static void json_hosts(const char *name, uint64_t hosts)
+{
+	unsigned int i;
+
+	json_array(name);
+	for (i = 0; i < PAXOS_NL_MEMBERS_MAX; i++)
+		if (hosts >> i & 1)
+			json_number(NULL, i + 1);
+	json_end();
+}
+
+static void json_reason(const char *name, const char *why)
+{
+	if (why[0])
+		json_string(name, why);
+	else
+		json_null(name);
+}
+
+static void json_lockspace(const struct control_lockspace *ls)
+{
+	json_object(NULL);
+	json_bytes("name", ls->name, strlen(ls->name));
+	json_string("state", state_of(ls));
+	json_hosts("members", ls->members);
+	json_hosts("dead", ls->lost);
+	json_number("generation", ls->generation);
+	json_number("number", ls->number);
+	json_hosts("waits_for", ls->waits);
+	json_reason("waits", ls->why);
+	if (ls->why[0])
+		json_number("waits_ms", ls->since);
+	else
+		json_null("waits_ms");
+	json_number("changes", ls->changes);
+	json_number("recoveries", ls->recoveries);
+	json_end();
+}
+
+static void print_as_json(uint32_t group, const char *reason,
+			  const struct control_dlm *dlm,
+			  const struct control_lockspace *lockspaces)
+{
+	uint32_t i;
+
+	json_object(NULL);
+	json_number("group", group);
+	json_string("cluster", dlm->cluster);
+	json_number("host", dlm->self);
+	json_bool("armed", dlm->armed);
+	json_number("lease_ms", dlm->lease);
+	json_reason("reason", reason);
+	json_reason("waits", dlm->why);
+	json_array("lockspaces");
+	for (i = 0; i < dlm->n; i++)
+		json_lockspace(&lockspaces[i]);
+	json_end();
+	json_end();
+}
+
+void dlm_print(uint32_t group, const char *reason,
+	       const struct control_dlm *dlm,
+	       const struct control_lockspace *lockspaces)
+{
+	if (print_json)
+		print_as_json(group, reason, dlm, lockspaces);
+	else
+		print_text(group, reason, dlm, lockspaces);
+}
+
+int run_dlm(const struct arguments *arguments)
+{
+	static struct control_dlm dlm;
+	struct control_lockspace *lockspaces;
+	char error[256], reason[VIEW_REASON_SIZE];
+	struct kernel *kernel = view_connect(arguments);
+	static struct group_view view;
+	uint32_t group;
+	int result = 0;
+
+	if (!kernel)
+		return EXIT_ERROR;
+	if (view_choose(arguments, kernel, &group))
+		result = EXIT_ERROR;
+	else if (view_get(kernel, group, &view))
+		result = view_complain(arguments, kernel, group);
+	kernel_close(kernel);
+	if (result)
+		return result;
+	if (control_ask_dlm(group, &dlm, &lockspaces, error, sizeof(error)))
+		return wrong(arguments, "%s", error);
+	dlm_print(group, view_reason(&view, reason), &dlm, lockspaces);
+	free(lockspaces);
+	return view_no_quorum(&view) ? EXIT_NO_QUORUM : EXIT_FINE;
+}

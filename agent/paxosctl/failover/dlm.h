@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _PAXOSCTL_DLM_H
+#define _PAXOSCTL_DLM_H
+
+#include "member/control_dlm.h"
+#include "paxosctl/cli/command.h"
+
+extern const struct option_spec dlm_options[];
+int run_dlm(const struct arguments *arguments);
+/* @reason: why the group decides nothing, or "" */
+void dlm_print(uint32_t group, const char *reason,
+	       const struct control_dlm *dlm,
+	       const struct control_lockspace *lockspaces);
+
+#endif

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: GPL-2.0
+/* failover list: what each host reports about each service. */
+#include "failover.h"
+#include "fence.h"
+#include "paxosctl/store/kv.h"
+#include "resource/placement.h"
+
+static const char *state_of(const struct placement *service, uint8_t id)
+{
+	const struct placement_host *host = &service->hosts[id];
+
+	if (host->report.role == ROLE_RUNNING && *host->report.trouble)
+		return "failing";
+	if (host->report.role != ROLE_STANDBY)
+		return role_names[host->report.role];
+	if (host->failures >= PLACEMENT_TRIES)
+		return "barred";
+	return *host->report.trouble ? "unfit" : "standby";
+}
+
+static bool is_listed(const struct placement *service, uint8_t id)
+{
+	return service->hosts[id].report.role || service->hosts[id].failures ||
+	       id == service->prefer || placement_is_drained(service, id) ||
+	       id == placement_holder(service);
+}
+
+static const char *reason_of(const struct placement *service, uint8_t id)
+{
+	static char text[PLACEMENT_LINE];
+
+	return placement_delay(service, id, text) ?: service->hosts[id].report.trouble;
+}
+
+static void print_as_json(const struct placement *service)
+{
+	json_object(NULL);
+	json_string("service", service->name);
+	json_maybe("owner", (struct maybe){ service->owner, service->owner });
+	json_maybe("preferred", (struct maybe){ service->prefer, service->prefer });
+	json_array("hosts");
+	for_each_host(id) {
+		const struct placement_host *host = &service->hosts[id];
+
+		if (!is_listed(service, id))
+			continue;
+		json_object(NULL);
+		json_number("host", id);
+		json_string("name", host->report.name);
+		json_string("state", state_of(service, id));
+		json_string("reason", reason_of(service, id));
+		json_bool("drained", placement_is_drained(service, id));
+		json_number("failures", host->failures);
+		json_string("last_failure", host->failure);
+		json_end();
+	}
+	json_end();
+	json_end();
+}
+
+/* @id 0 stands for a service that no host reports. */
+static void add_row(struct table *table, const struct placement *service, uint8_t id)
+{
+	const struct placement_host *host = &service->hosts[id];
+
+	table_cell(table, "%s", service->name);
+	table_maybe(table, (struct maybe){ id, id });
+	table_cell(table, "%s", *host->report.name ? host->report.name : "-");
+	table_cell(table, "%s%s%s", state_of(service, id),
+		   id && id == service->prefer ? ",preferred" : "",
+		   placement_is_drained(service, id) ? ",drained" : "");
+	table_cell(table, "%u", host->failures);
+	table_cell(table, "%s", *reason_of(service, id) ? reason_of(service, id) :
+				host->failures ? host->failure : "-");
+}
+
+static void add_rows(struct table *table, const struct placement *service)
+{
+	const unsigned int before = table->n_cells;
+
+	for_each_host(id)
+		if (is_listed(service, id))
+			add_row(table, service, id);
+	if (table->n_cells == before)
+		add_row(table, service, 0);
+}
+
+/* Returns how many services there are. */
+static unsigned int print_services(const struct paxos_result *list, const char *only)
+{
+	static const char *const heads[] = {
+		"SERVICE", "HOST", "NAME", "STATE", "FAILURES", "REASON",
+	};
+	struct table table = { .columns = 6, .right = 0x12 };
+	static struct placement service;
+	unsigned int n = 0;
+
+	for (size_t at = 0; placement_next(&service, list, &at);) {
+		if (!service.known || (only && strcmp(service.name, only)))
+			continue;
+		n++;
+		if (print_json) {
+			print_as_json(&service);
+			continue;
+		}
+		while (table.n_cells < table.columns)
+			table_cell(&table, "%s", heads[table.n_cells]);
+		add_rows(&table, &service);
+	}
+	if (table.n_cells)
+		table_print(&table, "");
+	return n;
+}
+
+int run_failover_list(const struct arguments *arguments)
+{
+	const char *only = arguments->n_operands ? arguments->operands[0] : NULL;
+	const struct paxos_result *list;
+	struct store store;
+	struct inert inert;
+	int result;
+
+	if (store_open(arguments, &store))
+		return EXIT_ERROR;
+	list = placement_list(store.client, NULL, 0);
+	result = store_complain(&store, list->error, list->text);
+	if (!result && !print_services(list, only)) {
+		if (only)
+			result = wrong(arguments, "no service is called '%s'", only);
+		else if (!print_json)
+			print("no service is defined: see paxos-failover(8)\n");
+	}
+	if (!result && !inert_read(store.client, PAXOS_F_LOCAL, &inert)->error)
+		fence_print_inert(&inert);
+	store_close(&store);
+	return result;
+}

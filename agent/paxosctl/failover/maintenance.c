@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: GPL-2.0
+/* maintenance: suspend fencing on all hosts, and wait until each has confirmed. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include "fence.h"
+#include "maintenance.h"
+#include "paxosctl/cli/print.h"
+#include "paxosctl/cli/view.h"
+
+/* From this one on, no member ends a host's lease in maintenance mode. */
+#define LEVEL 3
+
+const struct option_spec maintenance_options[] = {
+	OPTION_GROUP,
+	OPTION_TIMEOUT,
+	OPTION_END
+};
+
+static int check_level(const struct arguments *arguments)
+{
+	struct asking asking = { 0 };
+	static struct group_view view;
+	int result = EXIT_FINE;
+
+	if (change_begin(&asking, arguments))
+		result = EXIT_ERROR;
+	else if (view_get(asking.kernel, asking.group, &view))
+		result = view_complain(arguments, asking.kernel, asking.group);
+	else if (view.level.value < LEVEL)
+		result = wrong(arguments, "this needs feature level %u: once all hosts run this build and its modules, run paxosctl level %u",
+			       LEVEL, LEVEL);
+	kernel_close(asking.kernel);
+	return result;
+}
+
+/* It must work in a store that is full, or flooded with requests. */
+static int switch_mode(struct store *store, bool on)
+{
+	const struct paxos_bytes key = paxos_string(PAXOS_KEYS_MAINTENANCE);
+	const struct paxos_item item = on ?
+		paxos_put(PAXOS_KV_SECTION_THEN, key, paxos_string("on"), 0) :
+		paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE, key);
+
+	paxos_client_set_reserve(store->client, PAXOS_KV_RESERVE_ALL);
+	return store_txn(store, &item, 1);
+}
+
+/* Has this host yet to follow the group's mode? A dead one need not. */
+static bool lags(const struct fence_view *view, unsigned int i)
+{
+	const struct fence_entry *entry = &view->hosts[i];
+
+	return entry->state != FENCING_DUE &&
+	       (entry->host.mode == FENCE_SUSPENDED) != view->maintenance;
+}
+
+static bool any_lags(const struct fence_view *view)
+{
+	unsigned int i;
+
+	for (i = 0; i < view->n; i++)
+		if (lags(view, i))
+			return true;
+	return false;
+}
+
+static void print_mode(const struct fence_view *view)
+{
+	unsigned int i;
+
+	if (!print_json) {
+		print("group %" PRIu32 ": maintenance mode is %s\n", view->group,
+		      view->maintenance ?
+		      "on: no host is fenced until paxosctl maintenance off" :
+		      "off");
+		return;
+	}
+	json_object(NULL);
+	json_number("group", view->group);
+	json_bool("maintenance", view->maintenance);
+	json_array("unconfirmed");
+	for (i = 0; i < view->n; i++)
+		if (lags(view, i))
+			json_number(NULL, view->hosts[i].host.id);
+	json_end();
+	json_end();
+}
+
+static int report(const struct store *store, const struct fence_view *view)
+{
+	int result = EXIT_FINE;
+	unsigned int i;
+
+	print_mode(view);
+	for (i = 0; i < view->n; i++)
+		if (lags(view, i))
+			result = wrong(store->arguments, "host %u (%s) has not confirmed, so %s. Is it up, and do paxosd and paxos-dlm of this build run there?",
+				       view->hosts[i].host.id,
+				       view->hosts[i].host.name,
+				       view->maintenance ?
+				       "it may still reset itself" :
+				       "it would not reset itself");
+	return result;
+}
+
+int run_maintenance(const struct arguments *arguments)
+{
+	const char *word = arguments->n_operands ? arguments->operands[0] : NULL;
+	const bool on = word && !strcmp(word, "on");
+	static struct fence_view view;
+	struct store store;
+	uint64_t end;
+	int result;
+
+	if (word && !on && strcmp(word, "off"))
+		return wrong(arguments, "'%s': this must be on or off", word);
+	result = word ? check_level(arguments) : EXIT_FINE;
+	if (result)
+		return result;
+	if (store_open(arguments, &store))
+		return EXIT_ERROR;
+	view.group = store.group;
+	result = word ? switch_mode(&store, on) : EXIT_FINE;
+	end = now_ms() + store.timeout;
+	while (!result) {
+		result = fence_find_hosts(&store, &view);
+		if (!word || !any_lags(&view) || now_ms() >= end)
+			break;
+		change_nap();
+	}
+	if (!result)
+		result = report(&store, &view);
+	if (!result && word && view.maintenance != on)
+		result = wrong(arguments, "somebody else has changed the mode meanwhile");
+	store_close(&store);
+	return result;
+}

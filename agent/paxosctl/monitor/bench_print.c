@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: GPL-2.0
+/* bench: the results, as a table or as JSON. */
+#include <inttypes.h>
+#include "bench.h"
+#include "paxosctl/cli/view.h"
+
+/* @least: with fewer samples, it would only repeat the maximum. */
+static const struct percentile {
+	const char *heading, *key;
+	unsigned int permille, least;
+} percentiles[] = {
+	{ "P50", "p50_ns", 500, 1 },
+	{ "P90", "p90_ns", 900, 10 },
+	{ "P99", "p99_ns", 990, 100 },
+	{ "P99.9", "p999_ns", 999, 1000 },
+	{ "MAX", "max_ns", 1000, 1 },
+};
+
+#define PERCENTILES (sizeof(percentiles) / sizeof(*percentiles))
+
+/* By nearest rank. */
+static struct maybe latency(const struct measurement *row, const struct percentile *at)
+{
+	if (row->done < at->least)
+		return (struct maybe){ false, 0 };
+	return (struct maybe){ true, row->latencies[(row->done * at->permille - 1) / 1000] };
+}
+
+static double rate(const struct measurement *row)
+{
+	return row->done * 1e9 / (row->elapsed ?: 1);
+}
+
+static const char *durability(const struct group_view *view)
+{
+	return view->durability == PAXOS_NL_DURABILITY_MEMORY ? "memory" : "sync";
+}
+
+static void row_json(const struct bench *bench, const struct group_view *view,
+		     const struct measurement *row)
+{
+	size_t i;
+
+	json_object(NULL);
+	json_number("group", view->id);
+	json_number("self", view->self);
+	json_maybe("leader", (struct maybe){ row->leader != 0, row->leader });
+	if (row->leader)
+		json_bool("leads", row->leader == view->self);
+	else
+		json_null("leads");
+	json_number("voters", view_voters(view));
+	json_string("durability", durability(view));
+	json_string("operation", bench_operation(row));
+	json_number("size", bench->value.length);
+	json_number("parallel", row->parallel);
+	json_number("requests", row->done);
+	json_string("limit", row->limit);
+	json_number("elapsed_ns", row->elapsed);
+	json_decimal("per_second", rate(row));
+	for (i = 0; i < PERCENTILES; i++)
+		json_maybe(percentiles[i].key, latency(row, &percentiles[i]));
+	json_end();
+}
+
+static void row_cells(struct table *table, const struct measurement *row)
+{
+	char text[DURATION_SIZE];
+	struct maybe ns;
+	size_t i;
+
+	table_cell(table, "%s", bench_operation(row));
+	table_cell(table, "%u", row->parallel);
+	table_cell(table, "%" PRIu64, row->done);
+	table_cell(table, "%.*f", rate(row) < 100 ? 1 : 0, rate(row));
+	for (i = 0; i < PERCENTILES; i++) {
+		ns = latency(row, &percentiles[i]);
+		table_cell(table, "%s", ns.known ? print_duration(text, ns.value) : "-");
+	}
+	table_cell(table, "%s", row->limit);
+}
+
+static void print_role(const struct group_view *view, const struct measurement *rows, size_t n)
+{
+	uint8_t leader = rows[0].leader;
+	size_t i;
+
+	for (i = 1; i < n; i++)
+		if (rows[i].leader != leader)
+			leader = 0;
+	if (!leader)
+		print("the leader changed during the run");
+	else if (leader == view->self)
+		print("this host leads");
+	else
+		print("this host follows member %u", leader);
+}
+
+void bench_print(const struct bench *bench, const struct group_view *view,
+		 const struct measurement *rows, size_t n)
+{
+	/* Only the first and the last column hold words. */
+	struct table table = { .columns = PERCENTILES + 5, .right = (1 << (PERCENTILES + 4)) - 2 };
+	size_t i;
+
+	if (print_json) {
+		for (i = 0; i < n; i++)
+			row_json(bench, view, &rows[i]);
+		return;
+	}
+	print("group %u: ", view->id);
+	print_role(view, rows, n);
+	print("; voters %u, %s, %zu-byte values\n", view_voters(view), durability(view),
+	      bench->value.length);
+	table_cell(&table, "OP");
+	table_cell(&table, "PARALLEL");
+	table_cell(&table, "COUNT");
+	table_cell(&table, "RATE/S");
+	for (i = 0; i < PERCENTILES; i++)
+		table_cell(&table, "%s", percentiles[i].heading);
+	table_cell(&table, "LIMIT");
+	for (i = 0; i < n; i++)
+		row_cells(&table, &rows[i]);
+	table_print(&table, "");
+}
