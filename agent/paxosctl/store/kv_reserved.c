@@ -260,29 +260,50 @@ int check_operation(struct store *store, const struct operation *operation)
 	}
 }
 
-/* A service may be registered by hand, and so removed, along with paxos-consul's copy. */
+/* The reserved keys of lease @id. @owner: of the first; @service: one is a registration. */
+struct leased {
+	const struct store *store;
+	uint64_t id;
+	const char *owner;
+	bool service;
+};
+
+static void take_leased(const struct paxos_pair *pair, void *arg)
+{
+	struct leased *leased = arg;
+
+	if (pair->lease != leased->id)
+		return;
+	leased->owner = leased->owner ?: place_of(leased->store, pair).name;
+	leased->service |= pair_owner(pair) == PAXOS_KEYS_OF_SERVICE;
+}
+
 static int check_leased(struct store *store, uint64_t id)
 {
-	const int result = claims_read(store, true);
+	struct leased leased = { .store = store, .id = id };
+	int result = claims_read(store, true);
 	const struct paxos_result *held;
-	const char *owner = NULL;
+	struct place place;
 
 	if (result)
 		return result;
-	/* If this fails, the revocation says why. */
 	held = paxos_call(store->client, &(struct paxos_request){
 		.op = PAXOS_OP_LEASE, .flags = PAXOS_F_KEYS, .lease = id,
 	});
-	for (size_t i = 0; i < held->n_pairs; i++) {
-		if (paxos_keys_owner(held->pairs[i].key.at, held->pairs[i].key.length, id) ==
-		    PAXOS_KEYS_OF_SERVICE)
-			return EXIT_FINE;
-		owner = owner ?: place_of(store, &held->pairs[i]).name;
-	}
-	if (!owner)
-		return EXIT_FINE;
+	/* The revocation says best that there is no such lease. */
+	if (held->error && held->error != -EKEYEXPIRED)
+		return store_complain(store, held->error, held->text);
+	for (size_t i = 0; i < held->n_pairs; i++)
+		take_leased(&held->pairs[i], &leased);
+	/* That was only one answer's worth. A user with grants cannot search for the rest. */
+	if (held->more && !store->claims->error)
+		for (size_t i = 0; !result && place_next(store, &i, &place);)
+			result = store_each_key(store, place.prefix, take_leased, &leased);
+	/* A service may be registered by hand, and so removed, along with paxos-consul's copy. */
+	if (result || !leased.owner || leased.service)
+		return result;
 	return wrong(store->arguments, "lease %" PRIu64 " holds a key of %s: use --reserved to end it anyway",
-		     id, owner);
+		     id, leased.owner);
 }
 
 int check_revoke(const struct arguments *arguments, uint64_t id)

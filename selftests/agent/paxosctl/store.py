@@ -82,6 +82,21 @@ def test_a_lease_with_reserved_keys_is_not_revoked_unasked():
         host.run(f"kv lease revoke --reserved {lease}", status=1 - status)
 
 
+def test_a_lease_is_not_revoked_before_all_its_keys_were_seen():
+    host, _ = start_with_gateways()
+    for last, status in ("zookeeper/session", 1), ("zz", 0):
+        lease = host.run("kv lease grant 600s").split()[1]
+        for first in range(0, 1000, 100):
+            host.run("kv txn then", *(word for n in range(first, first + 100)
+                                      for word in ("put", f"mine/{n:0200}", "", "lease", lease)))
+        host.run(f"kv put --reserved --lease {lease} {last} x")
+        host.fault("refused leases 100")
+        host.run(f"kv lease revoke {lease}", status=1)
+        host.fault("none")
+        assert last in host.keys()
+        host.run(f"kv lease revoke {lease}", status=status, says="--reserved" * status)
+
+
 def test_the_kernel_lets_no_program_delete_a_gateways_keys_in_passing():
     host, _ = start_with_gateways()
     for words in "--prefix /", "--prefix /e", "--prefix /g", "--prefix apps/", "a --to b":

@@ -22,7 +22,7 @@ static const char *const commands[] = {
 	[PAXOS_KV_CMD_TXN] = "txn", [PAXOS_KV_CMD_GRANT] = "grant",
 	[PAXOS_KV_CMD_KEEP] = "keep", [PAXOS_KV_CMD_REVOKE] = "revoke",
 	[PAXOS_KV_CMD_BARRIER] = "barrier", [PAXOS_KV_CMD_GET] = "get",
-	[PAXOS_KV_CMD_WATCH] = "watch",
+	[PAXOS_KV_CMD_WATCH] = "watch", [PAXOS_KV_CMD_LEASES] = "leases",
 };
 
 static struct host {
