@@ -4,7 +4,7 @@
 
 /* Who writes most on this host, and who is closest to a limit. Nothing here is enforced. */
 
-#include "kv/grants/pass.h"
+#include "kv/grants/grants.h"
 
 #define KV_SENDER_BITS	4
 #define KV_QUOTAS	8
