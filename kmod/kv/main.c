@@ -1,15 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/module.h>
 #include <net/net_namespace.h>
-#include <net/netns/generic.h>
-#include "kv.h"
-
-static unsigned int net_id __read_mostly;
-
-struct kv_net *kv_net(const struct net *net)
-{
-	return net_generic(net, net_id);
-}
+#include "kv/event.h"
+#include "kv/netlink/netlink.h"
 
 static int __net_init net_init(struct net *net)
 {
@@ -35,14 +28,17 @@ static struct pernet_operations net_ops = {
 	.init = net_init,
 	.pre_exit = net_pre_exit,
 	.exit = net_exit,
-	.id = &net_id,
+	.id = &kv_net_id,
 	.size = sizeof(struct kv_net),
 };
 
 static int __init kv_init(void)
 {
-	int err = register_pernet_subsys(&net_ops);
+	int err;
 
+	kv_replicas_init(&kv_event_table);
+	kv_answers_init(&paxos_kv_family);
+	err = register_pernet_subsys(&net_ops);
 	if (err)
 		return err;
 	kv_rules_init();

@@ -290,7 +290,7 @@ struct paxos_kv_watch {
 	struct kv_listener *listener;
 };
 
-/* The kernel-doc is with the functions: kmod/kv/api and kmod/kv/replica/limit.c. */
+/* The kernel-doc is with the functions, in kmod/kv/api. */
 struct paxos_kv *paxos_kv_open(struct net *net, u32 group, u32 timeout_ms);
 void paxos_kv_close(struct paxos_kv *kv);
 void paxos_kv_allow_large(struct paxos_kv *kv);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/export.h>
-#include "kv/kv.h"
+#include "kv/api/api.h"
 
 /* linux/paxos_kv.h: the leases of kernel subsystems. */
 

@@ -4,7 +4,7 @@
 #include <linux/mm.h>
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
-#include "kv/kv.h"
+#include "kv/api/api.h"
 
 /* linux/paxos_kv.h: watches of kernel subsystems. */
 

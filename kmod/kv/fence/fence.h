@@ -7,7 +7,7 @@
 #include <linux/paxos_lock.h>
 #include <linux/wait.h>
 #include <uapi/linux/paxos_keys.h>
-#include "kv/kv.h"
+#include "kv/recipes/recipes.h"
 
 struct file;
 
@@ -129,7 +129,10 @@ static inline int kv_fence_record(char key[FENCE_RECORD_SIZE], u64 lease)
 	return scnprintf(key, FENCE_RECORD_SIZE, PAXOS_KEYS_FENCE "%llu", lease);
 }
 
+/* fence.c: process context */
+void kv_fence_end(struct kv_replica *replica);
 /* fence.c: process context, kv_replica.mutex held */
+bool kv_fence_suspended(const struct kv_replica *replica, u64 lease);
 bool kv_fence_recorded(const struct kv_replica *replica, u64 lease);
 bool kv_fence_inert(const struct kv_replica *replica);
 /* fence.c: process context, kv_replica.fence_mutex held */
@@ -146,7 +149,13 @@ void kv_fence_kept(struct kv_fence *fence, u64 lease, u64 sent, bool applied);
 u64 kv_fence_judge(struct kv_fence *fence, u64 now);
 void kv_fence_lose(struct kv_fence *fence);
 
+/* fenced.c: process context */
+void kv_fenced_free(struct kv_replica *replica);
+/* fenced.c: process context, kv_replica.mutex held */
+void kv_fenced_tick(struct kv_replica *replica);
+
 /* park.c: process context */
+void kv_parked_net_exit(const struct net *net);
 void kv_fence_park(struct kv_fence *fence);
 struct kv_fence *kv_fence_unpark(const struct net *net, u32 group);
 
@@ -154,6 +163,9 @@ struct kv_fence *kv_fence_unpark(const struct net *net, u32 group);
 void kv_renew_init(struct kv_fence *fence);
 void kv_renew_start(struct kv_fence *fence, u32 ttl);
 void kv_renew_stop(struct kv_fence *fence);
+/* renew.c: process context, kv_replica.mutex held */
+void kv_renew_applied(struct kv_replica *replica, const struct kv_result *result);
+void kv_renew_tick(struct kv_replica *replica);
 /* renew.c: any context */
 void kv_fence_put(struct kv_fence *fence);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/err.h>
-#include "kv/kv.h"
+#include "kv/grants/grants.h"
 
 /*
  * The limits of users with grants. All of them together get at most half of the calls,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-#ifndef _PAXOS_KV_PASS_H
-#define _PAXOS_KV_PASS_H
+#ifndef _PAXOS_KV_GRANTS_H
+#define _PAXOS_KV_GRANTS_H
 
 /*
  * Who may do what over netlink. Each command gets a pass, which stays with it until it
@@ -9,25 +9,20 @@
  *	CAP_NET_ADMIN	the socket's own pass, without a scope
  *	narrowed	a pass with the socket's rules			socket.c
  *	lent		a pass with its opener's grants, and as below
- *	anybody else	a pass with the grants that apply		access.c
+ *	anybody else	a pass with the grants that apply		netlink/access.c
  *			and a charge to the user's account		account.c
  *
- * pass.c holds a command to its scope, by core/scope.c. turn.c has users wait for each other.
+ * pass.c holds a command to its scope, by core/scope.c. share.c has users wait for each other.
  */
 
 #include <linux/refcount.h>
-#include <linux/sched.h>
-#include <linux/uidgid.h>
-#include <linux/workqueue.h>
-#include <linux/xarray.h>
-#include <net/genetlink.h>
 #include "kv/core/scope.h"
-
-struct kv_get;
-struct kv_replica;
+#include "kv/kv.h"
 
 #define KV_USER_LEASES	512
 #define KV_ACCOUNTS_MAX	1024
+#define KV_CHANGE_BYTES	1024	/* a change counts as this much more than its size */
+#define KV_SHARE_MIN	(5 * KV_CHANGE_BYTES)
 
 /* What an account counts. */
 enum kv_use {
@@ -39,12 +34,6 @@ enum kv_use {
 	KV_USE_BYTES,		/* of changes */
 	KV_USE_WAITING,		/* bytes of commands in its line */
 	KV_USES,
-};
-
-/* The name of a process, padded with zeros. */
-union kv_name {
-	char text[TASK_COMM_LEN];
-	u64 words[2];
 };
 
 /* The user or the group to whom a prefix is granted; the other one is invalid. */
@@ -102,52 +91,6 @@ struct kv_account {
 	struct list_head line;
 	struct list_head node;
 	struct kv_tenancy leases[];
-};
-
-/**
- * struct kv_access - the grants of a store on this host
- * @mutex: protects the next 4 fields; no other lock is taken inside it
- * @grants: or NULL
- * @accounts: struct kv_account, by uid
- * @n_accounts: how many those are
- * @all: their &kv_account.all, or NULL
- * @review: a user has too many watches, of which some may have lost their socket
- */
-struct kv_access {
-	struct mutex mutex;	/* the grants and the set of accounts */
-	struct kv_rules *grants;
-	struct xarray accounts;
-	u32 n_accounts;
-	struct kv_account *all;
-	bool review;
-};
-
-/**
- * struct kv_turns - how the users with grants share a store on this host
- * @work: runs the commands that have waited; only it takes them out of their lines
- * @mutex: protects the fields from here to @shared_until; only workers take it
- * @round: struct kv_account with a line, the next one first
- * @jammed: one of them waits at a limit of all users, and must not be overtaken
- * @swept: when the lines were searched for commands that are over, in kv_now_ms()
- * @last: who had the last turn
- * @last_until: that user counts as active until then
- * @shared_until: and another one, too
- * @share: of KV_USE_BYTES, for each user meanwhile. kv_replica.mutex protects the last 3 fields
- * @trial: when @share began again at its minimum
- * @best_us: the shortest time that a change has taken since
- */
-struct kv_turns {
-	struct work_struct work;
-	struct mutex mutex;	/* the lines */
-	struct list_head round;
-	bool jammed;
-	u64 swept;
-	kuid_t last;
-	u64 last_until;
-	u64 shared_until;
-	u32 share;
-	ktime_t trial;
-	s64 best_us;
 };
 
 /**
@@ -216,6 +159,15 @@ static inline struct kv_pass *kv_pass_hold(struct kv_pass *pass)
 	return pass;
 }
 
+/* Is this u8 given, and not 0? */
+static inline bool kv_nl_flag(const struct nlattr *attr)
+{
+	return attr && nla_get_u8(attr);
+}
+
+/* refuse.c: any context */
+int kv_refuse(struct netlink_ext_ack *extack, int err);
+
 /* socket.c: process context */
 int kv_sockets_init(void);
 void kv_sockets_exit(void);
@@ -233,15 +185,6 @@ u64 kv_holder(const struct kv_scope *scope);
 /* rules.c: any context but hard interrupt */
 void kv_rules_put(struct kv_rules *rules);
 
-/* access.c: process context */
-void kv_access_init(struct kv_access *access);
-struct kv_pass *kv_access_pass(const struct sk_buff *request, u32 group, enum kv_use use,
-			       struct netlink_ext_ack *extack);
-int kv_nl_access_set(struct sk_buff *skb, struct genl_info *info);
-int kv_nl_access_get(struct sk_buff *skb, struct netlink_callback *cb);
-/* access.c: any context but hard interrupt */
-void kv_access_free(struct kv_access *access);
-
 /* account.c: process context, kv_access.mutex held */
 struct kv_account *kv_account_get(struct kv_access *access, kuid_t uid);
 /* account.c: process context, kv_replica.mutex held */
@@ -255,21 +198,17 @@ u32 kv_account_limit(const struct kv_account *account, enum kv_use use);
 void kv_account_credit(struct kv_account *account, enum kv_use use, u32 amount);
 void kv_account_put(struct kv_account *account);
 
-/* turn.c: process context */
-void kv_turns_init(struct kv_turns *turns);
-int kv_turn(struct kv_replica *replica, struct sk_buff *skb, struct genl_info *info);
-/* turn.c: process context, kv_replica.mutex held */
+/* share.c: process context, kv_turns.mutex held */
+bool kv_turn_take(struct kv_replica *replica, const struct genl_info *info);
+/* share.c: process context, kv_replica.mutex held */
 void kv_turn_applied(const struct kv_pass *pass);
-/* turn.c: any context but hard interrupt */
+/* share.c: any context but hard interrupt */
 void kv_turns_kick(struct kv_replica *replica);
 
 /* pass.c: process context */
-struct kv_pass *kv_pass_new(const struct sk_buff *request, const struct nlattr *group,
-			    enum kv_use use, struct netlink_ext_ack *extack);
 int kv_pass_run(const struct kv_pass *pass, struct kv_replica *replica,
 		int (*run)(void *context), void *context, struct netlink_ext_ack *extack);
 int kv_pass_reserve(const struct kv_pass *pass, struct genl_info *info);
-int kv_pass_read(struct kv_pass *pass, struct kv_get *get, struct netlink_ext_ack *extack);
 int kv_pass_entry(struct kv_pass *pass, struct kv_replica *replica, struct kv_writer *writer,
 		  struct netlink_ext_ack *extack);
 /* pass.c: process context, kv_replica.mutex held */

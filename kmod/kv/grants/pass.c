@@ -1,54 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <linux/err.h>
-#include "base/narrowed.h"
-#include "kv/kv.h"
+#include "kv/grants/grants.h"
 
-/* Admitting a netlink command, and holding it to its scope. */
+/* Holding a netlink command to its scope. */
 
-static struct kv_pass *pass_narrowed(struct kv_socket *socket, u32 group,
-				     struct netlink_ext_ack *extack)
-{
-	struct kv_pass *pass = kzalloc(sizeof(*pass), GFP_KERNEL_ACCOUNT);
-
-	if (!pass)
-		return ERR_PTR(kv_refuse(extack, -ENOMEM));
-	refcount_set(&pass->refs, 1);
-	pass->socket = kv_pass_hold(&socket->own)->socket;
-	pass->rules = kv_socket_rules(socket);
-	pass->scope = pass->rules->scope;
-	if (group == pass->rules->group)
-		return pass;
-	PAXOS_REFUSE_FMT(extack, "this socket is narrowed to group %u", pass->rules->group);
-	kv_pass_put(pass);
-	return ERR_PTR(-EPERM);
-}
-
-/**
- * kv_pass_new() - admit a command
- * @request: the command
- * @group: the attribute that names its group, or NULL
- * @use: what it counts as, if it comes from a user with grants
- * @extack: gets a message
- *
- * Return: its pass, for kv_pass_put(); or ERR_PTR().
- */
-struct kv_pass *kv_pass_new(const struct sk_buff *request, const struct nlattr *group,
-			    enum kv_use use, struct netlink_ext_ack *extack)
-{
-	const bool narrowed = paxos_narrowed(request);
-	const u32 id = group ? nla_get_u32(group) : 0;
-	struct kv_socket *socket;
-
-	if (!narrowed && !netlink_net_capable(request, CAP_NET_ADMIN))
-		return kv_access_pass(request, id, use, extack);
-	socket = kv_socket_of(request);
-	if (IS_ERR(socket))
-		return ERR_PTR(kv_refuse(extack, PTR_ERR(socket)));
-	if (!narrowed)
-		return kv_pass_hold(&socket->own);
-	return paxos_lent(NETLINK_CB(request).sk) ? kv_access_pass(request, id, use, extack) :
-						    pass_narrowed(socket, id, extack);
-}
+#define REFUSED_MS	30000	/* for so long, a quota is reported as refusing */
 
 /* Count the entry of @pass as under way, with this @cost; 0: no longer. */
 static void pass_book(struct kv_pass *pass, u64 cost)
@@ -178,18 +133,6 @@ int kv_pass_reserve(const struct kv_pass *pass, struct genl_info *info)
 			    info->extack);
 }
 
-/* May @pass read what @get names? It becomes its pass, without a further reference. */
-int kv_pass_read(struct kv_pass *pass, struct kv_get *get, struct netlink_ext_ack *extack)
-{
-	struct kv_verdict verdict;
-
-	get->pass = pass;
-	if (!pass->rules)
-		return 0;
-	return verdict_tell(&verdict, kv_scope_read(&pass->scope, &get->range, get->exact,
-						    &get->choice, &verdict), extack);
-}
-
 static void pass_pause(void *context)
 {
 	cond_resched();
@@ -214,7 +157,7 @@ static int pass_consult(struct kv_pass *pass, struct kv_replica *replica,
 			      account ? atomic64_read(&account->ahead) : 0, verdict);
 	memcpy(pass->doubts, verdict->doubts, sizeof(pass->doubts));
 	if (verdict->exceeded)
-		kv_usage_refused(pass->rules, verdict->exceeded);
+		pass->rules->refusing[verdict->exceeded->index] = kv_now_ms() + REFUSED_MS;
 	if (err || !account)
 		return verdict_tell(verdict, err, extack);
 	pass_book(pass, verdict->cost);

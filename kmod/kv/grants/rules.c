@@ -3,7 +3,7 @@
 #include <linux/err.h>
 #include <linux/random.h>
 #include <linux/siphash.h>
-#include "kv/kv.h"
+#include "kv/grants/grants.h"
 
 /* The prefixes that NARROW and ACCESS_SET bring. */
 

@@ -4,7 +4,7 @@
 #include <linux/hashtable.h>
 #include <linux/notifier.h>
 #include "base/narrowed.h"
-#include "kv/kv.h"
+#include "kv/grants/grants.h"
 
 /*
  * The state of a socket hangs on its struct sock, because a port id is free for anybody

@@ -4,9 +4,12 @@
 #include <linux/err.h>
 #include <linux/fs.h>
 #include "base/narrowed.h"
-#include "kv/kv.h"
+#include "kv/netlink/netlink.h"
 
-/* Grants to the users and groups of this host. They are looked up for every command. */
+/*
+ * Admitting a netlink command. The grants to the users and groups of this host are looked up
+ * for every command.
+ */
 
 void kv_access_init(struct kv_access *access)
 {
@@ -150,7 +153,7 @@ static int pass_charge(struct kv_pass *pass, const struct sk_buff *request, enum
 }
 
 /**
- * kv_access_pass() - the pass for a command that relies on grants
+ * pass_granted() - the pass for a command that relies on grants
  * @request: the command
  * @group: that it names, or 0
  * @use: what it counts as
@@ -160,8 +163,8 @@ static int pass_charge(struct kv_pass *pass, const struct sk_buff *request, enum
  *
  * Return: the pass; or ERR_PTR() of -EPERM, -EAGAIN or -ENOMEM.
  */
-struct kv_pass *kv_access_pass(const struct sk_buff *request, u32 group, enum kv_use use,
-			       struct netlink_ext_ack *extack)
+static struct kv_pass *pass_granted(const struct sk_buff *request, u32 group, enum kv_use use,
+				    struct netlink_ext_ack *extack)
 {
 	struct kv_replica *replica = kv_replica_find(sock_net(NETLINK_CB(request).sk), group);
 	const struct callers callers = callers_of(request);
@@ -188,6 +191,51 @@ struct kv_pass *kv_access_pass(const struct sk_buff *request, u32 group, enum kv
 	if (err && !IS_ERR(pass))
 		kv_pass_put(pass);
 	return err ? ERR_PTR(err) : pass;
+}
+
+static struct kv_pass *pass_narrowed(struct kv_socket *socket, u32 group,
+				     struct netlink_ext_ack *extack)
+{
+	struct kv_pass *pass = kzalloc(sizeof(*pass), GFP_KERNEL_ACCOUNT);
+
+	if (!pass)
+		return ERR_PTR(kv_refuse(extack, -ENOMEM));
+	refcount_set(&pass->refs, 1);
+	pass->socket = kv_pass_hold(&socket->own)->socket;
+	pass->rules = kv_socket_rules(socket);
+	pass->scope = pass->rules->scope;
+	if (group == pass->rules->group)
+		return pass;
+	PAXOS_REFUSE_FMT(extack, "this socket is narrowed to group %u", pass->rules->group);
+	kv_pass_put(pass);
+	return ERR_PTR(-EPERM);
+}
+
+/**
+ * kv_pass_new() - admit a command
+ * @request: the command
+ * @group: the attribute that names its group, or NULL
+ * @use: what it counts as, if it comes from a user with grants
+ * @extack: gets a message
+ *
+ * Return: its pass, for kv_pass_put(); or ERR_PTR().
+ */
+struct kv_pass *kv_pass_new(const struct sk_buff *request, const struct nlattr *group,
+			    enum kv_use use, struct netlink_ext_ack *extack)
+{
+	const bool narrowed = paxos_narrowed(request);
+	const u32 id = group ? nla_get_u32(group) : 0;
+	struct kv_socket *socket;
+
+	if (!narrowed && !netlink_net_capable(request, CAP_NET_ADMIN))
+		return pass_granted(request, id, use, extack);
+	socket = kv_socket_of(request);
+	if (IS_ERR(socket))
+		return ERR_PTR(kv_refuse(extack, PTR_ERR(socket)));
+	if (!narrowed)
+		return kv_pass_hold(&socket->own);
+	return paxos_lent(NETLINK_CB(request).sk) ? pass_granted(request, id, use, extack) :
+						    pass_narrowed(socket, id, extack);
 }
 
 static bool grants_equal(const struct kv_rules *a, const struct kv_rules *b)

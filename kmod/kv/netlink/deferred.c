@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/workqueue.h>
-#include "kv/kv.h"
+#include "kv/netlink/netlink.h"
 
 /*
  * A netlink command runs in the system call of its sender, who can send no keep

@@ -3,7 +3,7 @@
 #include <linux/fcntl.h>
 #include <linux/file.h>
 #include <linux/user_namespace.h>
-#include "kv/fence/fence.h"
+#include "kv/netlink/netlink.h"
 
 /* The netlink commands about the lease of this host. None waits for others. */
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "kv/kv.h"
+#include "kv/netlink/netlink.h"
 
 /*
  * GET without a dump: one answer: at once, from a worker if it is long, or after a
@@ -103,6 +103,21 @@ void kv_get_copy(struct kv_get *to, u8 *bytes, const struct kv_get *get)
 	to->range.after = part_copy(&bytes, range->after, range->after_len);
 	to->choice.unless = part_copy(&bytes, get->choice.unless,
 				      get->choice.unless_len);
+}
+
+/* May @pass read what @get names? It becomes its pass, without a further reference. */
+int kv_pass_read(struct kv_pass *pass, struct kv_get *get, struct netlink_ext_ack *extack)
+{
+	struct kv_verdict verdict;
+	int err;
+
+	get->pass = pass;
+	if (!pass->rules)
+		return 0;
+	err = kv_scope_read(&pass->scope, &get->range, get->exact, &get->choice, &verdict);
+	if (err)
+		PAXOS_REFUSE_FMT(extack, "%s", verdict.text);
+	return err;
 }
 
 /* Set a message that says why these keys cannot be read, if there is an @err. */

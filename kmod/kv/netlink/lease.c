@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/err.h>
-#include "kv/kv.h"
+#include "kv/netlink/netlink.h"
 
 /* LEASES: all of them as a dump, or one with what remains of its time. */
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/err.h>
 #include <linux/module.h>
-#include "kv/kv.h"
+#include "kv/netlink/netlink.h"
 
 /*
  * The family's table of commands. uapi/linux/paxos_kv.h says what each does.

@@ -3,7 +3,7 @@
 #include <linux/slab.h>
 #include <net/sock.h>
 #include "base/draft.h"
-#include "kv/kv.h"
+#include "kv/netlink/netlink.h"
 
 /* The state of the store, and GET as a dump: what this host knows. */
 

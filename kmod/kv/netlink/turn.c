@@ -1,20 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "kv/kv.h"
+#include "kv/netlink/netlink.h"
 
 /*
  * Users with grants take turns with the commands that wait for the group. One that is
  * beyond a limit is copied into its user's line, and a worker serves the lines round robin.
  * The sender does not sleep meanwhile, because it may have leases to renew.
- *
- * The log is first in, first out, so whoever keeps it full delays everybody. While several
- * users are active, each may have only a share of bytes under way. How much the network and
- * the disks take without a queue is found by trying, as in TCP Vegas.
  */
-#define CHANGE_BYTES	1024		/* a change counts as this much more than its size */
-#define SHARE_MIN	(5 * CHANGE_BYTES)
-#define SLACK_US	500		/* a change is late after twice the best time, and this */
-#define ACTIVE_MS	250		/* an occasional request is not to slow others for long */
-#define TRIAL_MS	10000		/* then the best time is measured again */
 #define SWEEP_MS	50
 
 /* A command that waits @until at most. @info points into @attrs and @message. */
@@ -26,77 +17,6 @@ struct turn {
 	struct nlattr *attrs[PAXOS_KV_A_MAX + 1];
 	u8 message[];
 };
-
-static u32 turn_bytes(const struct genl_info *info)
-{
-	if (info->genlhdr->cmd == PAXOS_KV_CMD_GET || info->genlhdr->cmd == PAXOS_KV_CMD_BARRIER)
-		return 0;
-	return CHANGE_BYTES + min_t(u32, info->nlhdr->nlmsg_len, KV_TXN_MAX);
-}
-
-static bool account_fits(const struct kv_account *account, u32 bytes, u32 share)
-{
-	const u32 used = atomic_read(&account->used[KV_USE_BYTES]);
-
-	if (atomic_read(&account->used[KV_USE_TURNS]) >= kv_account_limit(account, KV_USE_TURNS))
-		return false;
-	return !bytes || !used ||
-	       used + bytes <= min(share, kv_account_limit(account, KV_USE_BYTES));
-}
-
-/* Count the command @info as under way. False: it has to wait. */
-static bool turn_take(struct kv_replica *replica, const struct genl_info *info)
-{
-	struct kv_turns *turns = &replica->turns;
-	struct kv_pass *pass = info->user_ptr[1];
-	const u32 bytes = turn_bytes(info);
-	const u64 now = kv_now_ms();
-	const bool shared = now < turns->shared_until;
-
-	lockdep_assert_held(&turns->mutex);
-	if (turns->jammed ||
-	    !account_fits(pass->account, bytes, shared ? READ_ONCE(turns->share) : U32_MAX))
-		return false;
-	turns->jammed = !account_fits(pass->account->all, bytes, U32_MAX);
-	if (turns->jammed)
-		return false;
-	/* these cannot fail: they are charged only here */
-	kv_account_charge(pass->account, KV_USE_TURNS, 1, NULL);
-	kv_account_charge(pass->account, KV_USE_BYTES, bytes, NULL);
-	pass->use = KV_USE_TURNS;
-	pass->bytes = bytes;
-	pass->replica = replica;
-	pass->begun = shared ? ktime_get() : 0;
-	if (!uid_eq(turns->last, pass->account->uid))
-		turns->shared_until = turns->last_until;
-	turns->last = pass->account->uid;
-	turns->last_until = now + ACTIVE_MS;
-	return true;
-}
-
-/* The change of @pass, which began while users shared the log, was just applied. */
-void kv_turn_applied(const struct kv_pass *pass)
-{
-	struct kv_turns *turns = &pass->replica->turns;
-	const ktime_t now = ktime_get();
-	const s64 us = ktime_to_us(now - pass->begun);
-	u32 share = turns->share, step = min(pass->bytes / 2, share / 8);
-
-	lockdep_assert_held(&pass->replica->mutex);
-	if (pass->begun < turns->trial)
-		return;
-	turns->best_us = min(turns->best_us, us);
-	if (!turns->trial || ktime_to_ms(now - turns->trial) > TRIAL_MS) {
-		turns->trial = now;
-		turns->best_us = us;
-		share = SHARE_MIN;
-	} else if (us > 2 * turns->best_us + SLACK_US) {
-		share = max_t(u32, share - step, SHARE_MIN);
-	} else if (atomic_read(&pass->account->used[KV_USE_BYTES]) > share / 2) {
-		share += step;
-	}
-	WRITE_ONCE(turns->share, share);
-}
 
 /* @err: as doit() returns it */
 static void turn_end(struct kv_replica *replica, struct turn *turn, int err,
@@ -167,7 +87,7 @@ static struct turn *turn_next(struct kv_replica *replica)
 	turns->jammed = false;
 	list_for_each_entry(account, &turns->round, node) {
 		turn = list_first_entry(&account->line, struct turn, node);
-		if (turn_take(replica, &turn->info)) {
+		if (kv_turn_take(replica, &turn->info)) {
 			/* kv_turns_kick() may miss it meanwhile, but the work goes on anyway */
 			list_del(&account->node);
 			list_add_tail(&account->node, &turns->round);
@@ -244,7 +164,7 @@ int kv_turn(struct kv_replica *replica, struct sk_buff *skb, struct genl_info *i
 		return kv_refuse(info->extack, err);
 	mutex_lock(&replica->turns.mutex);
 	first = list_empty(&pass->account->line);
-	runs = first && turn_take(replica, info);
+	runs = first && kv_turn_take(replica, info);
 	if (!runs)
 		err = turn_await(replica, info);
 	mutex_unlock(&replica->turns.mutex);
@@ -262,19 +182,10 @@ int kv_turn(struct kv_replica *replica, struct sk_buff *skb, struct genl_info *i
 	return err;
 }
 
-/* Look at the lines again. @replica is entered, or is not closed yet. */
-void kv_turns_kick(struct kv_replica *replica)
-{
-	/* either we see a new line, or the work that kv_turn() queues sees what has changed */
-	smp_mb();
-	if (!list_empty(&replica->turns.round))
-		queue_work(replica->errands, &replica->turns.work);
-}
-
 void kv_turns_init(struct kv_turns *turns)
 {
 	mutex_init(&turns->mutex);
 	INIT_LIST_HEAD(&turns->round);
 	INIT_WORK(&turns->work, turns_work);
-	turns->share = SHARE_MIN;
+	turns->share = KV_SHARE_MIN;
 }

@@ -2,9 +2,8 @@
 #include <linux/cred.h>
 #include <linux/hash.h>
 #include <linux/math64.h>
-#include "kv/kv.h"
+#include "kv/netlink/netlink.h"
 
-#define REFUSED_MS	30000
 #define REFUSED_PERMILLE 800	/* one oversized write must not hide a quota that is nearly full */
 #define ROW_SIZE	(128 + PAXOS_KV_USAGE_KEY_MAX)
 
@@ -72,12 +71,6 @@ void kv_usage_count(struct kv_usage *usage, const struct kv_pass *pass)
 	else
 		pair[pair[1].writes < pair[0].writes] = (struct kv_sender){ *name, uid, 1 };
 	spin_unlock(&usage->lock);
-}
-
-/* The quota of one of @grants, of which a pass has a @copy, has refused a write. */
-void kv_usage_refused(struct kv_rules *grants, const struct kv_prefix *copy)
-{
-	grants->refusing[copy->index] = kv_now_ms() + REFUSED_MS;
 }
 
 static u64 row_permille(u64 used, u64 limit, bool refused)

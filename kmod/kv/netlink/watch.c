@@ -2,7 +2,7 @@
 #include <linux/minmax.h>
 #include <linux/slab.h>
 #include <linux/string.h>
-#include "kv/kv.h"
+#include "kv/netlink/netlink.h"
 
 /*
  * A netlink watch pulls: each command names the place that the last answer

@@ -2,7 +2,7 @@
 #include <linux/bottom_half.h>
 #include <linux/slab.h>
 #include <linux/string.h>
-#include "kv/kv.h"
+#include "kv/recipes/recipes.h"
 #include <linux/paxos_lock.h>
 
 /*

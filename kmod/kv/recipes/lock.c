@@ -2,7 +2,7 @@
 #include <linux/export.h>
 #include <linux/sched/signal.h>
 #include <linux/string.h>
-#include "kv/kv.h"
+#include "kv/recipes/recipes.h"
 #include <linux/paxos_lock.h>
 #include <uapi/linux/paxos_keys.h>
 

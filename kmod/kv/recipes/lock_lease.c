@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "kv/kv.h"
+#include "kv/recipes/recipes.h"
 #include <linux/paxos_lock.h>
 
 /*

@@ -8,7 +8,7 @@
 #include <linux/export.h>
 #include <linux/paxos_queue.h>
 #include <linux/slab.h>
-#include "kv/kv.h"
+#include "kv/recipes/recipes.h"
 
 #define KV_LEVEL_QUEUES	6
 

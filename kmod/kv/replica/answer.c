@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "base/draft.h"
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /*
  * Answers over netlink. Each is as large as what it holds: the kernel may clear
  * all memory that it allots, and a large buffer would cost more than the rest
  * of a command.
  */
+
+static const struct genl_family *answer_family __ro_after_init;
+
+void __init kv_answers_init(const struct genl_family *family)
+{
+	answer_family = family;
+}
 
 int kv_answer_new(struct kv_answer *answer, struct net *net, u32 portid,
 		  u32 seq, u8 cmd, size_t size)
@@ -16,7 +23,7 @@ int kv_answer_new(struct kv_answer *answer, struct net *net, u32 portid,
 	answer->skb = paxos_msg_new(size, GFP_NOIO | __GFP_ACCOUNT);
 	if (!answer->skb)
 		return -ENOMEM;
-	genlmsg_put(answer->skb, portid, seq, &paxos_kv_family, 0, cmd);
+	genlmsg_put(answer->skb, portid, seq, answer_family, 0, cmd);
 	return 0;
 }
 

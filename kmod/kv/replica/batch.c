@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/slab.h>
 #include "core/fold.h"
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /*
  * Keeps that come in quick succession share an entry. A batch is sent when it is

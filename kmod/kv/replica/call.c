@@ -6,7 +6,7 @@
 #include <linux/wait_bit.h>
 #include "base/draft.h"
 #include "core/fold.h"
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /*
  * Entries that this host proposes. Whoever asked is answered when the entry was

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/minmax.h>
 #include <linux/sched.h>
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /*
  * Automatic compaction. Compactions are ordinary entries, so members of any

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/sched.h>
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /*
  * Long work on the store rests after each slice. Then others may use the store,
@@ -37,7 +37,7 @@ static void overtake(struct kv_replica *replica)
 			continue;
 		replica->overtook = slot;
 		if (result.lease)
-			kv_renew_applied(replica, &result);
+			kv_events->kept(replica, &result);
 		kv_calls_kept(replica, result.seq, slot);
 	}
 }

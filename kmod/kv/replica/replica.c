@@ -8,8 +8,9 @@
 #include <linux/user_namespace.h>
 #include <linux/vmalloc.h>
 #include <linux/wait_bit.h>
+#include <net/netns/generic.h>
 #include "base/block.h"
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /*
  * The store of a group on this host. It applies what the group chooses. If this
@@ -18,6 +19,14 @@
 #define TICK_MS		100
 #define EXPIRE_MIN	16
 #define EXPIRE_MS	5000	/* timeout for proposing the end of a lease */
+
+unsigned int kv_net_id __read_mostly;
+const struct kv_events *kv_events __ro_after_init;
+
+struct kv_net *kv_net(const struct net *net)
+{
+	return net_generic(net, kv_net_id);
+}
 
 /*
  * If there is no memory the slot waits, and no process is killed for it. kmalloc()
@@ -49,11 +58,6 @@ static void *charged_alloc(size_t size)
 static void store_free(void *memory)
 {
 	kvfree(memory);
-}
-
-u64 kv_now_ms(void)
-{
-	return ktime_to_ms(ktime_get_boottime());
 }
 
 static u64 lease_time(const struct kv_lease *lease, u64 begun)
@@ -110,8 +114,7 @@ static void give_up(struct kv_replica *replica)
 	lockdep_assert_held(&replica->mutex);
 	kv_calls_end(replica, NULL, NULL);
 	kv_turns_kick(replica);
-	kv_watches_end(replica);
-	kv_listeners_wake(replica);
+	kv_events->give_up(replica);
 }
 
 /* From now on this host cannot use anything of the group. */
@@ -122,7 +125,7 @@ static void replica_stop(struct kv_replica *replica, int error)
 		return;
 	WRITE_ONCE(replica->error, error);
 	give_up(replica);
-	kv_waiters_tell(replica, error);
+	kv_events->end_waits(replica, error);
 }
 
 /*
@@ -136,16 +139,18 @@ bool kv_store_foreign(const struct kv_replica *replica,
 	return replica->foreign && store->used > 2 * KV_LIMIT_FOREIGN;
 }
 
-/* A slot is never skipped. If there is no memory for it, it is tried again. */
-static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
+/*
+ * Apply a value to the locked store, or stop that. It may rest. A slot is never skipped: if
+ * there is no memory for it, it is tried again. Returns as kv_apply(), unless it has stopped.
+ */
+int kv_replica_apply(struct kv_replica *replica, u64 slot, const void *bytes, u32 len,
+		     struct kv_result *result)
 {
-	struct kv_replica *replica = context;
-	struct kv_result result = { .status = KV_OK };
 	int err = 0;
 
-	mutex_lock(&replica->mutex);
+	lockdep_assert_held(&replica->mutex);
 	while (!replica->error) {
-		err = kv_call_apply(replica, slot, bytes, len, &result);
+		err = kv_call_apply(replica, slot, bytes, len, result);
 		if (err != -ENOMEM)
 			break;
 		if (kv_history_reclaim(replica, kv_reclaim_goal(replica->store)))
@@ -155,29 +160,15 @@ static void replica_apply(void *context, u64 slot, const void *bytes, u32 len)
 		mutex_lock(&replica->mutex);
 	}
 	if (replica->error)
-		goto out;
+		return replica->error;
 	if (err == -EPROTO) {
 		pr_err_ratelimited("paxos_kv: group %u: slot %llu was written by a later version of the store: upgrade this host\n",
 				   replica->group, slot);
 		replica_stop(replica, err);
-		goto out;
-	}
-	if (kv_store_foreign(replica, replica->store)) {
+	} else if (kv_store_foreign(replica, replica->store)) {
 		replica_stop(replica, -EDQUOT);
-		goto out;
 	}
-	if (!err && !result.status && result.lease)
-		kv_renew_applied(replica, &result);
-	if (!err && result.deleted)
-		kv_held_applied(replica, slot);
-	if (!err)
-		kv_wake_applied(replica);
-	kv_watches_tell(replica);
-	/* all that may have rested */
-	if (!replica->error)
-		kv_history_applied(replica, &result);
-out:
-	mutex_unlock(&replica->mutex);
+	return err;
 }
 
 static void replica_stopped(void *context, int error)
@@ -213,9 +204,8 @@ static u64 replica_digest(void *context)
 	return digest;
 }
 
-static const struct paxos_handle_ops replica_ops = {
+static struct paxos_handle_ops replica_ops __ro_after_init = {
 	.name = "kv",
-	.apply = replica_apply,
 	.quorum = replica_quorum,
 	.stop = replica_stopped,
 	.snapshot_begin = kv_snapshot_begin,
@@ -226,23 +216,10 @@ static const struct paxos_handle_ops replica_ops = {
 	.digest_version = KV_DIGEST_VERSION,
 };
 
-/* May @replica->handle be used? 0: until kv_replica_leave(); or an error. */
-int kv_replica_enter(struct kv_replica *replica)
+void __init kv_replicas_init(const struct kv_events *events)
 {
-	int err;
-
-	/* fully ordered: either we see the error, or whoever set it sees us */
-	atomic_inc_return(&replica->users);
-	err = READ_ONCE(replica->error);
-	if (err)
-		kv_replica_leave(replica);
-	return err;
-}
-
-void kv_replica_leave(struct kv_replica *replica)
-{
-	if (atomic_dec_and_test(&replica->users))
-		wake_up_var(&replica->users);
+	kv_events = events;
+	replica_ops.apply = events->apply;
 }
 
 /* 0: what @replica holds may be shown and changed; an error says why not. */
@@ -304,7 +281,7 @@ static void watch_leases(struct kv_replica *replica, bool leads)
 		wake = kv_lease_deadline(replica, lease);
 		if (wake <= now && !leads)
 			wake = lease_time(lease, wake);
-		if (wake <= now && kv_fence_suspended(replica, lease->id)) {
+		if (wake <= now && kv_events->suspended(replica, lease->id)) {
 			lease->deadline = lease_time(lease, now);
 			wake = lease->deadline;
 		} else if (wake <= now) {
@@ -332,9 +309,7 @@ static void replica_tick(struct work_struct *work)
 	mutex_lock(&replica->mutex);
 	if (!replica->error && !halted) {
 		watch_leases(replica, leads);
-		kv_watches_tick(replica);
-		if (READ_ONCE(replica->access.review))
-			kv_watches_review(replica);
+		kv_events->tick(replica);
 	}
 	/* those may have rested */
 	if (!replica->error) {
@@ -342,10 +317,6 @@ static void replica_tick(struct work_struct *work)
 			give_up(replica);
 			/* nobody can keep a lease through this host meanwhile */
 			replica->anew = true;
-		} else {
-			/* these believe the store, and what they lose is lost for good */
-			kv_renew_tick(replica);
-			kv_fenced_tick(replica);
 		}
 		if (replica->start != KV_START_UNKNOWN)
 			kv_start_learn(replica);
@@ -353,7 +324,7 @@ static void replica_tick(struct work_struct *work)
 		kv_reserve_tick(replica);
 		kv_history_tick(replica, leads);
 		replica->led = leads;
-		kv_waiters_tell(replica, halted ? -EBADMSG : 0);
+		kv_events->end_waits(replica, halted ? -EBADMSG : 0);
 		if (replica->n_waiters)
 			kv_barrier_ask(replica);
 		kv_calls_tick(replica);
@@ -372,9 +343,7 @@ static void replica_free(struct kref *refs)
 
 	if (replica->store)
 		kv_store_free(replica->store);
-	kv_fenced_free(replica);
-	kv_access_free(&replica->access);
-	kv_usage_free(&replica->usage);
+	kv_events->free(replica);
 	kvfree(replica->upload.bytes);
 	kfree(replica);
 }
@@ -406,9 +375,7 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 	INIT_LIST_HEAD(&replica->waiters);
 	INIT_LIST_HEAD(&replica->calls);
 	INIT_LIST_HEAD(&replica->fenced);
-	kv_access_init(&replica->access);
-	kv_turns_init(&replica->turns);
-	kv_usage_init(&replica->usage);
+	kv_events->init(replica);
 	kv_batch_init(&replica->batch);
 	kv_upload_init(&replica->upload);
 	INIT_WORK(&replica->sweep, kv_history_sweep_work);
@@ -458,7 +425,7 @@ static void replica_end(struct kv_replica *replica)
 static void replica_close(struct kv_replica *replica)
 {
 	replica_end(replica);
-	kv_fence_end(replica);
+	kv_events->close(replica);
 	cancel_delayed_work_sync(&replica->tick);
 	/* pairs with kv_replica_enter() */
 	smp_mb();
@@ -477,7 +444,7 @@ static struct kv_replica *replica_erase(struct kv_net *replicas, struct kv_repli
 {
 	lockdep_assert_held(&replicas->mutex);
 	xa_erase(&replicas->replicas, replica->group);
-	kv_fence_end(replica);
+	kv_events->close(replica);
 	return replica;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /* Which requests may use the reserved places, and the reserved room. */
 

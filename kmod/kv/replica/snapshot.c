@@ -2,7 +2,7 @@
 #include <linux/delay.h>
 #include <linux/mm.h>
 #include <linux/slab.h>
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /*
  * Snapshots: a view of the store is pinned, and written out piece by piece
@@ -139,9 +139,7 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	replica->anew = true;
 	replica->caught_up = false;
 	kv_calls_loaded(replica, slot);
-	kv_held_loaded(replica);
-	kv_watches_end(replica);
-	kv_listeners_wake(replica);
+	kv_events->loaded(replica);
 	replica->told = store->applied;
 	/* new reads are of its successor */
 	kv_reads_abort(old, KV_COUNT_MAX);

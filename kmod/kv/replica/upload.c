@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/mm.h>
 #include <linux/slab.h>
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /*
  * Transactions that are longer than an entry go into the log as fragments. They

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 /*
  * Watches that have seen all there is sleep in an interval tree. An entry wakes

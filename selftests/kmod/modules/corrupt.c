@@ -18,7 +18,7 @@
 #include <linux/module.h>
 #include <linux/ptrace.h>
 #include "group/group.h"
-#include "kv/kv.h"
+#include "kv/replica/replica.h"
 
 static unsigned int member;
 module_param(member, uint, 0444);

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "kv/event.h"
+#include "kv/netlink/netlink.h"
+
+/* Tells the directories after replica/ what happens to a store: see struct kv_events. */
+
+/* paxos.ko calls this itself, so an entry costs no further indirect call. */
+static void event_apply(void *context, u64 slot, const void *bytes, u32 len)
+{
+	struct kv_replica *replica = context;
+	struct kv_result result = { .status = KV_OK };
+	int err;
+
+	mutex_lock(&replica->mutex);
+	err = kv_replica_apply(replica, slot, bytes, len, &result);
+	if (replica->error)
+		goto out;
+	if (!err && !result.status && result.lease)
+		kv_renew_applied(replica, &result);
+	if (!err && result.deleted)
+		kv_held_applied(replica, slot);
+	if (!err)
+		kv_wake_applied(replica);
+	if (!list_empty(&replica->woken))
+		kv_watches_tell(replica);
+	/* all that may have rested */
+	if (!replica->error)
+		kv_history_applied(replica, &result);
+out:
+	mutex_unlock(&replica->mutex);
+}
+
+static void event_init(struct kv_replica *replica)
+{
+	kv_access_init(&replica->access);
+	kv_turns_init(&replica->turns);
+	kv_usage_init(&replica->usage);
+}
+
+static void event_free(struct kv_replica *replica)
+{
+	kv_fenced_free(replica);
+	kv_access_free(&replica->access);
+	kv_usage_free(&replica->usage);
+}
+
+static void event_tick(struct kv_replica *replica)
+{
+	kv_watches_tick(replica);
+	if (READ_ONCE(replica->access.review))
+		kv_watches_review(replica);
+	/* those may have rested */
+	if (replica->error)
+		return;
+	/* these believe the store, and what they lose is lost for good */
+	kv_renew_tick(replica);
+	kv_fenced_tick(replica);
+}
+
+static void event_give_up(struct kv_replica *replica)
+{
+	kv_watches_end(replica);
+	kv_listeners_wake(replica);
+}
+
+static void event_loaded(struct kv_replica *replica)
+{
+	kv_held_loaded(replica);
+	kv_watches_end(replica);
+	kv_listeners_wake(replica);
+}
+
+static void event_answered(struct kv_replica *replica, u64 slot, int err)
+{
+	if (!err)
+		kv_watches_start(replica, slot);
+	kv_waiters_serve(replica, err);
+}
+
+const struct kv_events kv_event_table = {
+	.apply = event_apply,
+	.init = event_init,
+	.close = kv_fence_end,
+	.free = event_free,
+	.tick = event_tick,
+	.give_up = event_give_up,
+	.end_waits = kv_waiters_tell,
+	.loaded = event_loaded,
+	.answered = event_answered,
+	.kept = kv_renew_applied,
+	.suspended = kv_fence_suspended,
+};
