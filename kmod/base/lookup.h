@@ -14,7 +14,8 @@ static inline void *paxos_unpinned(void *symbol)
 /*
  * A module that is loaded on first use meets, after an upgrade, the older paxos_kv that is still
  * running. The store's functions are stable, but the CRCs of most follow the private layout of
- * struct paxos_kv, so they are looked up by name. An ordinary import must keep paxos_kv loaded.
+ * struct paxos_kv, so they are looked up by name: only symbol_get() ignores the CRC of a single
+ * symbol. An ordinary import must keep paxos_kv loaded.
  */
 #define paxos_lookup(function)	((typeof(function) *)paxos_unpinned(symbol_get(function)))
 

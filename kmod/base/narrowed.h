@@ -8,6 +8,8 @@
 /*
  * paxos_kv.ko keeps its state of a socket in sk_user_data, which netlink does not use.
  * This bit there says that the socket is narrowed. It stays when the modules are unloaded.
+ * genl_sk_priv_get() will not do: it came with Linux 6.8, and its state is freed with the
+ * family, so reloading the module would give a narrowed socket its opener's rights back.
  */
 #define PAXOS_NARROWED	1UL
 

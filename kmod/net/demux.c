@@ -68,6 +68,7 @@ void paxos_demux_close(struct paxos_group *group)
 		paxos_socket_close(socket);
 }
 
+/* sock_set_reuseport() can only set it. */
 static void demux_share_port(struct sock *sk, bool share)
 {
 	lock_sock(sk);
@@ -95,7 +96,10 @@ static int demux_connect(struct socket *socket, struct socket *bound,
 	};
 	int err;
 
-	/* as fchown() does it; which of them is looked at depends on the kernel */
+	/*
+	 * As fchown() does it, which needs a file that a kernel socket lacks. Which of them
+	 * is looked at depends on the kernel.
+	 */
 	SOCK_INODE(socket)->i_uid = SOCK_INODE(bound)->i_uid;
 	WRITE_ONCE(socket->sk->sk_uid, SOCK_INODE(bound)->i_uid);
 	WRITE_ONCE(socket->sk->sk_bound_dev_if, paxos_vrf_of(bound->sk));

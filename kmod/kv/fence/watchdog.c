@@ -53,7 +53,10 @@ bool kv_watchdog_young(const struct kv_fence *fence, u32 watchdog_ms, u32 ttl)
 	return young_left_ms(fence, watchdog_ms, ttl) >= 0;
 }
 
-/* vfs_ioctl() does the same, but newer kernels keep it to themselves. */
+/*
+ * The watchdog core lets no other module feed a device, and kernel_write() refuses its file,
+ * which has no write_iter(). vfs_ioctl() does this, but newer kernels keep it to themselves.
+ */
 static int watchdog_feed(struct file *watchdog)
 {
 	long err = -ENOTTY;
