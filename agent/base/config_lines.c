@@ -347,33 +347,6 @@ bool config_number(const char *text, uint64_t max, uint64_t *number)
 	return !errno && !*end && *number <= max;
 }
 
-/* A number followed by one of the units. */
-static bool config_unit(const char *text, const char *const units[],
-			const uint64_t factors[], uint64_t max, uint64_t *number)
-{
-	size_t digits = strspn(text, "0123456789");
-	char copy[24];
-	int i;
-
-	if (!digits || digits >= sizeof(copy))
-		return false;
-	memcpy(copy, text, digits);
-	copy[digits] = '\0';
-	if (!config_number(copy, max, number))
-		return false;
-	text += digits;
-	text += strspn(text, " ");
-	for (i = 0; units[i]; i++) {
-		if (strcasecmp(text, units[i]))
-			continue;
-		if (*number > max / factors[i])
-			return false;
-		*number *= factors[i];
-		return true;
-	}
-	return false;
-}
-
 /* 1.024 is refused: in many countries that means 1024. */
 bool config_size(const char *text, uint64_t max, uint64_t *bytes)
 {
@@ -399,17 +372,59 @@ bool config_size(const char *text, uint64_t max, uint64_t *bytes)
 	return whole <= max / factor && *bytes <= max;
 }
 
-int config_time(const char *value, uint32_t min, uint32_t max,
-		      uint32_t *ms)
+/* Take a unit off *@text. Returns its length in ms; 0: there is no such unit. */
+static double take_unit(const char **text)
 {
-	static const char *const units[] = { "ms", "s", "m", "min", "h", NULL };
-	static const uint64_t factors[] = { 1, 1000, 60000, 60000, 3600000 };
-	uint64_t number;
+	static const struct {
+		const char *name;
+		double ms;
+	} units[] = {
+		{ "ns", 1e-6 }, { "us", 1e-3 }, { "\u00b5s", 1e-3 }, { "\u03bcs", 1e-3 }, { "ms", 1 },
+		{ "s", 1e3 }, { "m", 60e3 }, { "min", 60e3 }, { "h", 3600e3 }, { "d", CONFIG_DAY },
+	};
+	const char *name = *text + strspn(*text, " ");
+	const size_t length = strcspn(name, "0123456789. ");
 
-	if (!config_unit(value, units, factors, max, &number) || number < min)
-		return -1;
-	*ms = number;
+	*text = name + length + strspn(name + length, " ");
+	for (size_t i = 0; i < sizeof(units) / sizeof(*units); i++)
+		if (length == strlen(units[i].name) && !strncasecmp(name, units[i].name, length))
+			return units[i].ms;
 	return 0;
+}
+
+int config_time(const char *text, bool bare, uint32_t min, uint32_t max, uint32_t *ms)
+{
+	double sum = 0, number, unit;
+	uint32_t whole;
+	char *end;
+
+	text += *text == '+';
+	do {
+		number = strtod(text, &end);
+		if (!isdigit((unsigned char)text[*text == '.']))
+			return -EINVAL;
+		text = end;
+		unit = bare && !*text ? 1000 : take_unit(&text);
+		sum += number * unit;
+		if (!unit || sum > max + 0.25)
+			return -EINVAL;
+		bare = false;
+	} while (*text);
+	whole = sum + 0.5;
+	if (whole < min)
+		return -EINVAL;
+	/* Binary fractions are inexact, as in 1.1 * 1000. */
+	if (sum > whole * (1 + 1e-14) || sum < whole * (1 - 1e-14))
+		return -EDOM;
+	*ms = whole;
+	return 0;
+}
+
+bool config_bool(const char *text, bool *yes)
+{
+	*yes = !strcasecmp(text, "yes") || !strcasecmp(text, "true") || !strcasecmp(text, "on");
+	return *yes || !strcasecmp(text, "no") || !strcasecmp(text, "false") ||
+	       !strcasecmp(text, "off");
 }
 
 void config_refuse_pipes(void)

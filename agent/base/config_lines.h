@@ -101,7 +101,14 @@ int config_check_value(struct config_lines *file, const char *value, unsigned in
 bool config_number(const char *text, uint64_t max, uint64_t *number);
 /* "4G", "4GB", "4 GiB" or "1.5G". Units are powers of 1024, from K to T. */
 bool config_size(const char *text, uint64_t max, uint64_t *bytes);
-/* "100ms", "2s", "2m" or "1h". Returns 0, or -1 if it is none, or not from @min to @max. */
-int config_time(const char *value, uint32_t min, uint32_t max, uint32_t *ms);
+/*
+ * "100ms", "7.5s" or "1h30m": see paxos(7). @bare: so is "2", in seconds, as on command lines.
+ * Returns 0; -EINVAL if it is no time from @min to @max; or -EDOM if it is not CONFIG_WHOLE_MS.
+ */
+int config_time(const char *text, bool bare, uint32_t min, uint32_t max, uint32_t *ms);
+#define CONFIG_WHOLE_MS "a whole number of milliseconds"
+#define CONFIG_DAY	86400000
+/* "yes", "true" or "on"; "no", "false" or "off". */
+bool config_bool(const char *text, bool *yes);
 
 #endif

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <endian.h>
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include "config_table.h"
@@ -11,6 +13,72 @@ struct reading {
 	struct settings *settings;
 	unsigned int at[CONFIG_KEYS];
 };
+
+static bool parse_word(const struct config_field *field, const char *value, uint64_t *index)
+{
+	bool yes;
+
+	if (config_bool(value, &yes))
+		value = yes ? "yes" : "no";
+	for (*index = 0; *index <= field->max; ++*index)
+		if (field->words[*index] && config_called(value, field->words[*index]))
+			return true;
+	return false;
+}
+
+static const char *store_string(const struct config_field *field, char *to, const char *value)
+{
+	if (!*value || strlen(value) >= field->size ||
+	    (field->type != CONFIG_TYPE_TEXT && *value != '/') ||
+	    (field->type == CONFIG_TYPE_METRICS && strcmp(strrchr(value, '.') ?: "", ".prom")))
+		return field->should;
+	strcpy(to, value);
+	return NULL;
+}
+
+const char *config_store(const struct config_field *field, void *base, const char *value)
+{
+	void *to = field->global ?: (char *)base + field->offset;
+	uint64_t number;
+	bool valid;
+	int error;
+
+	switch (field->type) {
+	case CONFIG_TYPE_NUMBER:
+	case CONFIG_TYPE_POWER:
+		valid = config_number(value, field->max, &number) &&
+			(field->type == CONFIG_TYPE_NUMBER || !(number & (number - 1)));
+		break;
+	case CONFIG_TYPE_SIZE:
+		valid = config_size(value, field->max, &number);
+		break;
+	case CONFIG_TYPE_WORD:
+		valid = parse_word(field, value, &number);
+		break;
+	case CONFIG_TYPE_TIME:
+		error = config_time(value, false, field->min, field->max, to);
+		return error == -EDOM ? CONFIG_WHOLE_MS : error ? field->should : NULL;
+	case CONFIG_TYPE_BOOL:
+		return config_bool(value, to) ? NULL : field->should;
+	default:
+		return store_string(field, to, value);
+	}
+	if (!valid || number < field->min)
+		return field->should;
+	/* The low bytes come first or last. */
+	memcpy(to, (char *)&number + (BYTE_ORDER == BIG_ENDIAN) * (sizeof(number) - field->size),
+	       field->size);
+	return NULL;
+}
+
+static const char *set_key(const struct reading *reading, const struct config_key *key,
+			   const char *value)
+{
+	const char *should = key->field.type ? config_store(&key->field, reading->settings, value) :
+					       NULL;
+
+	return should || !key->set ? should : key->set(reading->settings, value);
+}
 
 static int unknown(const struct reading *reading, const char *name)
 {
@@ -34,7 +102,7 @@ static const char *set_list(const struct reading *reading,
 		end = item + config_item(reading->file, item);
 		list = end + strspn(end, CONFIG_SEPARATORS);
 		*end = '\0';
-		should = key->set(reading->settings, item);
+		should = set_key(reading, key, item);
 	} while (!should && *list);
 	return should;
 }
@@ -75,7 +143,7 @@ static int take(void *arg, char *text)
 	if (config_check_value(file, value, key->how))
 		return -1;
 	should = key->how & CONFIG_LIST ? set_list(reading, key, value) :
-					  key->set(reading->settings, value);
+					  set_key(reading, key, value);
 	return should ? config_fault(file, file->line, "%s must be %s",
 				     key->name, should) : 0;
 }
@@ -91,26 +159,4 @@ int config_read_table(struct config_lines *file, const struct config_key *keys,
 	};
 
 	return config_load(file, take, &reading);
-}
-
-const char *config_set_group(uint32_t *group, const char *value)
-{
-	uint64_t number;
-
-	if (!config_number(value, UINT32_MAX, &number) || !number)
-		return "the Id of a group of paxosd: a number from 1 to 4294967295";
-	*group = number;
-	return NULL;
-}
-
-/* The collector reads only files that end in .prom. */
-const char *config_set_metrics(char path[PATH_MAX], const char *value)
-{
-	const char *end = strrchr(value, '.');
-
-	if (value[0] != '/' || strlen(value) >= PATH_MAX || !end ||
-	    strcmp(end, ".prom"))
-		return "an absolute path that ends in .prom";
-	strcpy(path, value);
-	return NULL;
 }

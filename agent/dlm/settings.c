@@ -10,6 +10,8 @@
 #include "settings.h"
 
 #define OPTION "FenceOption"
+#define PROGRAM \
+	"the absolute path of a program that exists, without arguments: those are FenceOption lines"
 
 static const char *set_cluster(struct settings *settings, const char *value)
 {
@@ -23,56 +25,11 @@ static const char *set_cluster(struct settings *settings, const char *value)
 	return NULL;
 }
 
-static const char *set_group(struct settings *settings, const char *value)
-{
-	return config_set_group(&settings->group, value);
-}
-
-static const char *set_lease(struct settings *settings, const char *value)
-{
-	return config_time(value, FENCE_LEASE_MIN, FENCE_LEASE_MAX,
-			   &settings->lease) ?
-		       "a time from 4s to 600s, such as 9s" : NULL;
-}
-
-static const char *set_loss(struct settings *settings, const char *value)
-{
-	settings->freezes = !strcasecmp(value, "freeze");
-	return settings->freezes || !strcasecmp(value, "reset") ?
-		       NULL : "reset or freeze";
-}
-
-static const char *set_never_paused(struct settings *settings, const char *value)
-{
-	settings->never_paused = !strcasecmp(value, "yes");
-	return settings->never_paused || !strcasecmp(value, "no") ? NULL : "yes or no";
-}
-
-static bool set_path(char path[PATH_MAX], const char *value)
-{
-	if (value[0] != '/' || strlen(value) >= PATH_MAX)
-		return false;
-	strcpy(path, value);
-	return true;
-}
-
-static const char *set_watchdog(struct settings *settings, const char *value)
-{
-	return set_path(settings->watchdog, value) ?
-		       NULL : "a device, such as /dev/watchdog";
-}
-
 /* When a host has died, it is too late to notice that it cannot be run. */
-static const char *set_command(struct settings *settings, const char *value)
+static const char *check_command(struct settings *settings, const char *value)
 {
-	return !access(value, X_OK) && set_path(settings->command, value) ?
-		       NULL :
-		       "the absolute path of a program that exists, without arguments: those are FenceOption lines";
-}
-
-static const char *set_metrics(struct settings *settings, const char *value)
-{
-	return config_set_metrics(settings->metrics, value);
+	(void)settings;
+	return access(value, X_OK) ? PROGRAM : NULL;
 }
 
 static bool add(char *list[SETTINGS_LIST], unsigned int *n, const char *value)
@@ -101,17 +58,22 @@ static const char *add_disk(struct settings *settings, const char *value)
 		       "a device, such as /dev/disk/by-id/wwn-0x5000c500a1b2c3d4; up to 64 of them";
 }
 
+static const char *const losses[] = { "reset", "freeze" };
+
 static const struct config_key keys[] = {
-	{ "Cluster", 0, set_cluster },
-	{ "Group", 0, set_group },
-	{ "Lease", 0, set_lease },
-	{ "OnQuorumLoss", 0, set_loss },
-	{ "Watchdog", CONFIG_PATH, set_watchdog },
-	{ "NeverPaused", 0, set_never_paused },
-	{ "FenceCommand", CONFIG_PATH | CONFIG_SECRET, set_command },
-	{ OPTION, CONFIG_PATH | CONFIG_REPEATED | CONFIG_SECRET, add_option },
-	{ "Disk", CONFIG_PATH | CONFIG_REPEATED | CONFIG_LIST, add_disk },
-	{ "Metrics", CONFIG_PATH, set_metrics },
+	{ "Cluster", 0, .set = set_cluster },
+	CONFIG_KEY_GROUP,
+	{ "Lease", 0, CONFIG_RANGE(TIME, CONFIG_SETTING(lease), FENCE_LEASE_MIN, FENCE_LEASE_MAX,
+				   "a time from 4s to 600s, such as 9s") },
+	{ "OnQuorumLoss", 0, CONFIG_WORD(CONFIG_SETTING(freezes), losses, "reset or freeze") },
+	{ "Watchdog", CONFIG_PATH,
+	  CONFIG_STRING(FILE, CONFIG_SETTING(watchdog), "a device, such as /dev/watchdog") },
+	{ "NeverPaused", 0, CONFIG_BOOL(CONFIG_SETTING(never_paused)) },
+	{ "FenceCommand", CONFIG_PATH | CONFIG_SECRET,
+	  CONFIG_STRING(FILE, CONFIG_SETTING(command), PROGRAM), .set = check_command },
+	{ OPTION, CONFIG_PATH | CONFIG_REPEATED | CONFIG_SECRET, .set = add_option },
+	{ "Disk", CONFIG_PATH | CONFIG_REPEATED | CONFIG_LIST, .set = add_disk },
+	CONFIG_KEY_METRICS,
 };
 
 static int parse(struct settings *settings, struct config_lines *file)

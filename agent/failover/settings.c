@@ -7,7 +7,6 @@
 #include "resource/placement.h"
 #include "settings.h"
 
-#define HOUR_MS		3600000
 #define UNIT_MAX	255
 
 static const char *add_part(struct settings *settings, const struct part_spec *part)
@@ -88,60 +87,30 @@ static const char *set_check(struct settings *settings, const char *value)
 	return add_part(settings, &part);
 }
 
-static const char *set_time(uint32_t *ms, const char *value)
+static const char *note_start(struct settings *settings, const char *value)
 {
-	return config_time(value, 2000, 24 * HOUR_MS, ms) ? "a time from 2s to 24h" : NULL;
-}
-
-static const char *set_lease(struct settings *settings, const char *value)
-{
-	return config_time(value, 1000, 60000, &settings->lease) ? "a time from 1s to 60s" : NULL;
-}
-
-static const char *set_tolerance(struct settings *settings, const char *value)
-{
-	return set_time(&settings->policy.tolerance, value);
-}
-
-static const char *set_start(struct settings *settings, const char *value)
-{
+	(void)value;
 	settings->policy.start_given = true;
-	return set_time(&settings->policy.start, value);
+	return NULL;
 }
 
-static const char *set_stop(struct settings *settings, const char *value)
-{
-	return set_time(&settings->policy.stop, value);
-}
+#define LONG_TIME(member) \
+	CONFIG_RANGE(TIME, CONFIG_SETTING(member), 2000, CONFIG_DAY, "a time from 2s to 24h")
 
-static const char *set_kill_after(struct settings *settings, const char *value)
-{
-	return set_time(&settings->kill_after, value);
-}
-
-static const char *set_stop_failure(struct settings *settings, const char *value)
-{
-	settings->policy.reset = config_called(value, "reset");
-	return settings->policy.reset || config_called(value, "warn") ? NULL : "warn or reset";
-}
-
-static const char *set_group(struct settings *settings, const char *value)
-{
-	return config_set_group(&settings->group, value);
-}
+static const char *const failures[] = { "warn", "reset" };
 
 static const struct config_key keys[] = {
-	{ "Volume", CONFIG_REPEATED, set_volume },
-	{ "Address", CONFIG_REPEATED, set_address },
-	{ "Unit", CONFIG_REPEATED | CONFIG_LIST, set_unit },
-	{ "Check", CONFIG_REPEATED | CONFIG_PATH | CONFIG_SECRET | CONFIG_COMMAND, set_check },
-	{ "Tolerance", 0, set_tolerance },
-	{ "StartTimeout", 0, set_start },
-	{ "StopTimeout", 0, set_stop },
-	{ "OnStopFailure", 0, set_stop_failure },
-	{ "Lease", 0, set_lease },
-	{ "KillAfter", 0, set_kill_after },
-	{ "Group", 0, set_group },
+	{ "Volume", CONFIG_REPEATED, .set = set_volume },
+	{ "Address", CONFIG_REPEATED, .set = set_address },
+	{ "Unit", CONFIG_REPEATED | CONFIG_LIST, .set = set_unit },
+	{ "Check", CONFIG_REPEATED | CONFIG_PATH | CONFIG_SECRET | CONFIG_COMMAND, .set = set_check },
+	{ "Tolerance", 0, LONG_TIME(policy.tolerance) },
+	{ "StartTimeout", 0, LONG_TIME(policy.start), .set = note_start },
+	{ "StopTimeout", 0, LONG_TIME(policy.stop) },
+	{ "OnStopFailure", 0, CONFIG_WORD(CONFIG_SETTING(policy.reset), failures, "warn or reset") },
+	{ "Lease", 0, CONFIG_RANGE(TIME, CONFIG_SETTING(lease), 1000, 60000, "a time from 1s to 60s") },
+	{ "KillAfter", 0, LONG_TIME(kill_after) },
+	CONFIG_KEY_GROUP,
 };
 
 static int check_whole(struct settings *settings, struct config_lines *file)

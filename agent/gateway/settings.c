@@ -5,27 +5,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
-#include <linux/paxos_kv.h>
 #include "dialect.h"
 #include "foreign.h"
 #include "gateway/net/place.h"
 #include "settings.h"
 
-const char *settings_group(struct settings *settings, const char *value)
-{
-	return config_set_group(&settings->group, value);
-}
-
-const char *settings_user(struct settings *settings, const char *value)
-{
-	if (!value[0] || strlen(value) >= sizeof(settings->user))
-		return "the name of a user";
-	strcpy(settings->user, value);
-	return NULL;
-}
+const char *const settings_words[3] = { [SETTING_NO] = "no", [SETTING_YES] = "yes" };
 
 static const char *add_place(char **places, unsigned int *n, const char *value)
 {
@@ -57,59 +44,6 @@ const char *settings_metrics_listen(struct settings *settings, const char *value
 	return add_place(settings->metrics_listen, &settings->n_metrics_listen, value);
 }
 
-const char *settings_flag(bool *flag, const char *value)
-{
-	*flag = !strcasecmp(value, "yes") || !strcasecmp(value, "true");
-	return *flag || !strcasecmp(value, "no") || !strcasecmp(value, "false") ? NULL :
-										  "yes or no";
-}
-
-const char *settings_allow_plaintext(struct settings *settings, const char *value)
-{
-	return settings_flag(&settings->allow_plaintext, value);
-}
-
-const char *settings_allow_anonymous(struct settings *settings, const char *value)
-{
-	return settings_flag(&settings->allow_anonymous, value);
-}
-
-const char *settings_path(char path[PATH_MAX], const char *value)
-{
-	if (value[0] != '/' || strlen(value) >= PATH_MAX)
-		return "the absolute path of a file";
-	strcpy(path, value);
-	return NULL;
-}
-
-const char *settings_certificate(struct settings *settings, const char *value)
-{
-	return settings_path(settings->certificate, value);
-}
-
-const char *settings_private_key(struct settings *settings, const char *value)
-{
-	return settings_path(settings->private_key, value);
-}
-
-const char *settings_client_ca(struct settings *settings, const char *value)
-{
-	return settings_path(settings->client_ca, value);
-}
-
-const char *settings_revocation_list(struct settings *settings, const char *value)
-{
-	return settings_path(settings->revocation_list, value);
-}
-
-const char *settings_cipher_priority(struct settings *settings, const char *value)
-{
-	if (!value[0] || strlen(value) >= sizeof(settings->cipher_priority))
-		return "a GnuTLS priority string of at most 511 bytes";
-	strcpy(settings->cipher_priority, value);
-	return NULL;
-}
-
 /* Clients must not touch what paxosctl and paxos-dlm keep in the same store. */
 const char *settings_prefix(struct settings *settings, const char *value)
 {
@@ -133,43 +67,6 @@ const char *settings_prefix(struct settings *settings, const char *value)
 	}
 	strcpy(settings->prefix, value);
 	return NULL;
-}
-
-const char *settings_quota(struct settings *settings, const char *value)
-{
-	return config_size(value, 1ULL << 40, &settings->quota) && settings->quota ? NULL :
-		       "a size of up to 1T with its unit, such as 256M";
-}
-
-/* A gateway puts a header before the client's bytes. */
-const char *settings_value_size(uint64_t *size, const char *value)
-{
-	return config_size(value, PAXOS_KV_VALUE_MAX - 1024, size) && *size >= 64 << 10 ? NULL :
-		       "a size from 64K to 1535K, which is the most that the store takes";
-}
-
-const char *settings_metrics(struct settings *settings, const char *value)
-{
-	return config_set_metrics(settings->metrics, value);
-}
-
-const char *settings_max_txn_ops(struct settings *settings, const char *value)
-{
-	uint64_t ops;
-
-	if (!config_number(value, SETTINGS_TXN_OPS, &ops) || !ops)
-		return "a number from 1 to 4096";
-	settings->txn_ops = ops;
-	return NULL;
-}
-
-const char *settings_snapshot(struct settings *settings, const char *value)
-{
-	bool allowed;
-	const char *should = settings_flag(&allowed, value);
-
-	settings->snapshot = allowed ? SETTING_YES : SETTING_NO;
-	return should;
 }
 
 /* The defaults serve, so the usual file need not be there. */

@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <linux/paxos_kv.h>
+#include "base/config_table.h"
 
 #define SETTINGS_LIST	8
 #define SETTINGS_TEXT	128
@@ -88,29 +90,43 @@ const char *settings_unguarded_place(const struct settings *settings);
 #define SETTINGS_UNGUARDED \
 	"lets in anyone on other hosts: set %s, or ClientCA with https://, or AllowAnonymous = yes"
 
-/* Parse "yes" or "no"; the path of a file. Both return NULL, or what @value must be. */
-const char *settings_flag(bool *flag, const char *value);
-const char *settings_path(char path[PATH_MAX], const char *value);
-/* The same for a size that can be raised up to what the store takes in a value. */
-const char *settings_value_size(uint64_t *size, const char *value);
+/* For the dialect's table: kinds of values. A gateway puts a header before the client's bytes. */
+#define SETTINGS_PATH(...) \
+	.field = { CONFIG_TYPE_FILE, __VA_ARGS__, 0, 0, "the absolute path of a file", NULL }
+#define SETTINGS_TIME(variable) CONFIG_RANGE(TIME, CONFIG_GLOBAL(variable), 100, 3600000, \
+	"a time from 100ms to 3600s, such as 10s")
+#define SETTINGS_VALUE_SIZE(variable) \
+	CONFIG_RANGE(SIZE, CONFIG_GLOBAL(variable), 64 << 10, PAXOS_KV_VALUE_MAX - 1024, \
+		     "a size from 64K to 1535K, which is the most that the store takes")
 
-/* For the dialect's table: the keys that every gateway has. */
-const char *settings_group(struct settings *settings, const char *value);
-const char *settings_user(struct settings *settings, const char *value);
+/* The keys that every gateway has. */
+#define SETTINGS_KEYS \
+	CONFIG_KEY_GROUP, \
+	{ "User", 0, CONFIG_STRING(TEXT, CONFIG_SETTING(user), "the name of a user") }, \
+	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, .set = settings_listen }, \
+	{ "AllowPlaintext", 0, CONFIG_BOOL(CONFIG_SETTING(allow_plaintext)) }, \
+	{ "AllowAnonymous", 0, CONFIG_BOOL(CONFIG_SETTING(allow_anonymous)) }, \
+	{ "Certificate", CONFIG_PATH, SETTINGS_PATH(CONFIG_SETTING(certificate)) }, \
+	{ "PrivateKey", CONFIG_PATH | CONFIG_SECRET, SETTINGS_PATH(CONFIG_SETTING(private_key)) }, \
+	{ "ClientCA", CONFIG_PATH, SETTINGS_PATH(CONFIG_SETTING(client_ca)) }, \
+	{ "RevocationList", CONFIG_PATH, SETTINGS_PATH(CONFIG_SETTING(revocation_list)) }, \
+	{ "CipherPriority", 0, CONFIG_STRING(TEXT, CONFIG_SETTING(cipher_priority), \
+					     "a GnuTLS priority string of at most 511 bytes") }, \
+	{ "Prefix", 0, .set = settings_prefix }, \
+	{ "Quota", 0, CONFIG_RANGE(SIZE, CONFIG_SETTING(quota), 1, 1ULL << 40, \
+				   "a size of up to 1T with its unit, such as 256M") }, \
+	CONFIG_KEY_METRICS, \
+	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, .set = settings_metrics_listen }
+
+/* For the dialects whose original has the like. */
+#define SETTINGS_KEY_SNAPSHOT \
+	{ "AllowSnapshot", 0, CONFIG_WORD(CONFIG_SETTING(snapshot), settings_words, "yes or no") }
+#define SETTINGS_KEY_TXN_OPS { "MaxTxnOps", 0, \
+	CONFIG_RANGE(NUMBER, CONFIG_SETTING(txn_ops), 1, SETTINGS_TXN_OPS, "a number from 1 to 4096") }
+
+extern const char *const settings_words[3];
 const char *settings_listen(struct settings *settings, const char *value);
 const char *settings_metrics_listen(struct settings *settings, const char *value);
-const char *settings_allow_plaintext(struct settings *settings, const char *value);
-const char *settings_allow_anonymous(struct settings *settings, const char *value);
-const char *settings_certificate(struct settings *settings, const char *value);
-const char *settings_private_key(struct settings *settings, const char *value);
-const char *settings_client_ca(struct settings *settings, const char *value);
-const char *settings_revocation_list(struct settings *settings, const char *value);
-const char *settings_cipher_priority(struct settings *settings, const char *value);
 const char *settings_prefix(struct settings *settings, const char *value);
-const char *settings_quota(struct settings *settings, const char *value);
-const char *settings_metrics(struct settings *settings, const char *value);
-/* For the dialects whose original has the like. */
-const char *settings_snapshot(struct settings *settings, const char *value);
-const char *settings_max_txn_ops(struct settings *settings, const char *value);
 
 #endif

@@ -155,9 +155,20 @@ static int unknown_key(struct parser *parser, const char *name)
 			    known);
 }
 
+/* Returns NULL, or what @value must be. */
+static const char *set_value(struct parser *parser, const struct key *key, const char *value)
+{
+	void *base = key->section == GROUP ? (void *)parser->config : parser->member;
+
+	if (key->set)
+		return *value && !key->set(parser, value) ? NULL : key->should;
+	return config_store(&key->field, base, value);
+}
+
 static int read_line(void *arg, char *text)
 {
 	struct parser *parser = arg;
+	const char *should;
 	char *name, *value;
 	int i;
 
@@ -193,12 +204,12 @@ static int read_line(void *arg, char *text)
 	if (config_check_value(&parser->file, value,
 			       config_is_path(&config_keys[i]) ? CONFIG_PATH : 0))
 		return -1;
-	if (*value && !config_keys[i].set(parser, value))
+	should = set_value(parser, &config_keys[i], value);
+	if (!should)
 		return 0;
 	if (parser->file.error[0])
 		return -1;
-	return config_wrong(parser, parser->file.line, "%s must be %s",
-			    config_keys[i].name, config_keys[i].should);
+	return config_wrong(parser, parser->file.line, "%s must be %s", config_keys[i].name, should);
 }
 
 /* Values that are not chosen yet, up to Memory, cannot leave the log. */

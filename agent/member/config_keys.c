@@ -12,16 +12,6 @@
 #include "base/wrong.h"
 #include "member/config_keys.h"
 
-static int set_id(struct parser *parser, const char *value)
-{
-	uint64_t number;
-
-	if (!config_number(value, UINT32_MAX, &number) || !number)
-		return -1;
-	parser->config->group = number;
-	return 0;
-}
-
 static int set_cluster(struct parser *parser, const char *value)
 {
 	size_t length;
@@ -113,21 +103,6 @@ static int set_other_key_file(struct parser *parser, const char *value)
 	return read_key_file(parser, value, parser->config->other_key);
 }
 
-static bool parse_member_id(const char *value, uint8_t *id)
-{
-	uint64_t number;
-
-	if (!config_number(value, PAXOS_NL_MEMBERS_MAX, &number) || !number)
-		return false;
-	*id = number;
-	return true;
-}
-
-static int set_self(struct parser *parser, const char *value)
-{
-	return parse_member_id(value, &parser->config->self) ? 0 : -1;
-}
-
 static int set_state_directory(struct parser *parser, const char *value)
 {
 	struct config *config = parser->config;
@@ -142,102 +117,13 @@ static int set_state_directory(struct parser *parser, const char *value)
 	return 0;
 }
 
-/* The collector reads only files that end in .prom. */
-static int set_metrics(struct parser *parser, const char *value)
-{
-	static const char end[] = ".prom";
-	struct config *config = parser->config;
-	const size_t length = strlen(value);
-
-	if (value[0] != '/' || length >= sizeof(config->metrics) ||
-	    length <= strlen(end) || strcmp(value + length - strlen(end), end))
-		return -1;
-	strcpy(config->metrics, value);
-	return 0;
-}
-
-static int set_durability(struct parser *parser, const char *value)
-{
-	if (!strcasecmp(value, "sync"))
-		parser->config->durability = PAXOS_NL_DURABILITY_SYNC;
-	else if (!strcasecmp(value, "memory"))
-		parser->config->durability = PAXOS_NL_DURABILITY_MEMORY;
-	else
-		return -1;
-	return 0;
-}
-
-static int set_interval(struct parser *parser, const char *value)
-{
-	return config_time(value, CONFIG_INTERVAL_MIN, CONFIG_INTERVAL_MAX,
-			  &parser->config->interval);
-}
-
-static int parse_yes(const char *value, bool *yes)
-{
-	*yes = !strcasecmp(value, "yes") || !strcasecmp(value, "true") ||
-	       !strcasecmp(value, "on");
-	return *yes || !strcasecmp(value, "no") || !strcasecmp(value, "false") ||
-	       !strcasecmp(value, "off") ? 0 : -1;
-}
-
-static int set_adaptive(struct parser *parser, const char *value)
-{
-	return parse_yes(value, &parser->config->adaptive);
-}
-
-static int set_threshold(struct parser *parser, const char *value)
-{
-	uint64_t number;
-
-	if (!config_number(value, CONFIG_THRESHOLD_LIMIT, &number) || !number)
-		return -1;
-	parser->config->threshold = number;
-	return 0;
-}
-
-static int set_timeout_min(struct parser *parser, const char *value)
-{
-	return config_time(value, CONFIG_INTERVAL_MIN, CONFIG_TIMEOUT_LIMIT,
-			  &parser->config->timeout_min);
-}
-
-static int set_timeout_max(struct parser *parser, const char *value)
-{
-	return config_time(value, CONFIG_INTERVAL_MIN, CONFIG_TIMEOUT_LIMIT,
-			  &parser->config->timeout_max);
-}
-
-static int set_election(struct parser *parser, const char *value)
-{
-	return parse_yes(value, &parser->config->election);
-}
-
-static int set_realtime(struct parser *parser, const char *value)
-{
-	return parse_yes(value, &parser->config->realtime);
-}
-
-static int set_roaming(struct parser *parser, const char *value)
-{
-	if (!strcasecmp(value, "interface"))
-		parser->config->roaming = PAXOS_NL_ROAMING_INTERFACE;
-	else if (!strcasecmp(value, "any"))
-		parser->config->roaming = PAXOS_NL_ROAMING_ANY;
-	else if (!strcasecmp(value, "no"))
-		parser->config->roaming = PAXOS_NL_ROAMING_NO;
-	else
-		return -1;
-	return 0;
-}
-
 static int set_encryption(struct parser *parser, const char *value)
 {
 	bool yes;
 
 	if (!strcasecmp(value, "send"))
 		parser->config->encryption = PAXOS_NL_ENCRYPTION_SEND;
-	else if (!parse_yes(value, &yes))
+	else if (config_bool(value, &yes))
 		parser->config->encryption = yes ? PAXOS_NL_ENCRYPTION_YES : PAXOS_NL_ENCRYPTION_NO;
 	else
 		return -1;
@@ -266,11 +152,6 @@ static int set_dscp(struct parser *parser, const char *value)
 	return 0;
 }
 
-static int set_auto_replace(struct parser *parser, const char *value)
-{
-	return parse_yes(value, &parser->config->auto_replace);
-}
-
 static int set_heartbeat_port(struct parser *parser, const char *value)
 {
 	uint64_t number;
@@ -278,41 +159,6 @@ static int set_heartbeat_port(struct parser *parser, const char *value)
 	if (!config_number(value, UINT16_MAX, &number) || !number)
 		return -1;
 	parser->heartbeat_port = number;
-	return 0;
-}
-
-static int parse_power(const char *value, uint32_t min, uint32_t max,
-		       uint32_t *power)
-{
-	uint64_t number;
-
-	if (!config_number(value, max, &number) || number < min ||
-	    number & (number - 1))
-		return -1;
-	*power = number;
-	return 0;
-}
-
-static int set_window(struct parser *parser, const char *value)
-{
-	return parse_power(value, PAXOS_NL_WINDOW_MIN, PAXOS_NL_WINDOW_MAX,
-			   &parser->config->window);
-}
-
-static int set_log_size(struct parser *parser, const char *value)
-{
-	return parse_power(value, 2 * PAXOS_NL_WINDOW_MIN,
-			   PAXOS_NL_LOG_SIZE_MAX, &parser->config->log_size);
-}
-
-static int set_memory(struct parser *parser, const char *value)
-{
-	uint64_t number;
-
-	if (!config_size(value, PAXOS_NL_BYTES_MAX, &number) ||
-	    number < PAXOS_NL_BYTES_MIN)
-		return -1;
-	parser->config->bytes = number;
 	return 0;
 }
 
@@ -330,28 +176,6 @@ static int set_transfer_rate(struct parser *parser, const char *value)
 	    number < CONFIG_TRANSFER_RATE_MIN)
 		return -1;
 	parser->config->transfer_rate = number;
-	return 0;
-}
-
-static int set_log_space(struct parser *parser, const char *value)
-{
-	uint64_t number;
-
-	if (!config_size(value, CONFIG_LOG_SPACE_MAX, &number) ||
-	    number < CONFIG_LOG_SPACE_MIN)
-		return -1;
-	parser->config->log_space = number;
-	return 0;
-}
-
-static int set_snapshot_after(struct parser *parser, const char *value)
-{
-	uint64_t number;
-
-	if (!config_size(value, CONFIG_SNAPSHOT_AFTER_MAX, &number) ||
-	    number < CONFIG_SNAPSHOT_AFTER_MIN)
-		return -1;
-	parser->config->snapshot_after = number;
 	return 0;
 }
 
@@ -382,16 +206,6 @@ bool config_retires(const struct config *config, const char *name)
 	return false;
 }
 
-static int set_snapshots_kept(struct parser *parser, const char *value)
-{
-	uint64_t number;
-
-	if (!config_number(value, CONFIG_SNAPSHOTS_KEPT_MAX, &number) || !number)
-		return -1;
-	parser->config->snapshots_kept = number;
-	return 0;
-}
-
 static int set_feature_level(struct parser *parser, const char *value)
 {
 	uint64_t number;
@@ -402,25 +216,15 @@ static int set_feature_level(struct parser *parser, const char *value)
 	return 0;
 }
 
-static int set_q1(struct parser *parser, const char *value)
-{
-	return parse_member_id(value, &parser->config->q1) ? 0 : -1;
-}
-
-static int set_q2(struct parser *parser, const char *value)
-{
-	return parse_member_id(value, &parser->config->q2) ? 0 : -1;
-}
-
 static int set_member_id(struct parser *parser, const char *value)
 {
-	uint8_t id;
+	uint64_t id;
 
-	if (!parse_member_id(value, &id))
+	if (!config_number(value, PAXOS_NL_MEMBERS_MAX, &id) || !id)
 		return -1;
 	if (config_member(parser->config, id))
 		return config_wrong(parser, parser->file.line,
-				    "there is a member %u already", id);
+				    "there is a member %u already", (unsigned int)id);
 	parser->member->id = id;
 	return 0;
 }
@@ -434,16 +238,6 @@ static int set_member_role(struct parser *parser, const char *value)
 		parser->member->role = PAXOS_NL_ROLE_LEARNER;
 	else
 		return -1;
-	return 0;
-}
-
-static int set_member_priority(struct parser *parser, const char *value)
-{
-	uint64_t number;
-
-	if (!config_number(value, UINT8_MAX, &number))
-		return -1;
-	parser->member->priority = number;
 	return 0;
 }
 
@@ -484,8 +278,20 @@ static int set_member_second(struct parser *parser, const char *value)
 	return 0;
 }
 
+static const char *const durabilities[] = {
+	[PAXOS_NL_DURABILITY_SYNC] = "sync", [PAXOS_NL_DURABILITY_MEMORY] = "memory",
+};
+static const char *const roamings[] = {
+	[PAXOS_NL_ROAMING_INTERFACE] = "interface", [PAXOS_NL_ROAMING_ANY] = "any",
+	[PAXOS_NL_ROAMING_NO] = "no",
+};
+
+#define AT(member) CONFIG_MEMBER(struct config, member)
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+
 const struct key config_keys[KEYS_MAX] = {
-	{ GROUP, "Id", set_id, "a number from 1 to 4294967295" },
+	{ GROUP, "Id", CONFIG_RANGE(NUMBER, AT(group), 1, UINT32_MAX,
+	  "a number from 1 to 4294967295") },
 	{ GROUP, "Cluster", set_cluster,
 	  "32 hexadecimal digits, the same on all hosts" },
 	{ GROUP, "Key", set_key,
@@ -495,51 +301,66 @@ const struct key config_keys[KEYS_MAX] = {
 	  "16 bytes in base64, as `paxosctl genkey` prints them" },
 	{ GROUP, "OtherKeyFile", set_other_key_file, "an absolute path" },
 	{ GROUP, "Encryption", set_encryption, "yes, send or no" },
-	{ GROUP, "Self", set_self, "the Id of this host's member" },
+	{ GROUP, "Self", CONFIG_RANGE(NUMBER, AT(self), 1, PAXOS_NL_MEMBERS_MAX,
+	  "the Id of this host's member") },
 	{ GROUP, "StateDirectory", set_state_directory, "an absolute path" },
-	{ GROUP, "Metrics", set_metrics,
-	  "an absolute path that ends in .prom" },
-	{ GROUP, "Durability", set_durability, "sync or memory" },
-	{ GROUP, "Interval", set_interval,
-	  "from 5ms to 10s with its unit, such as 100ms" },
-	{ GROUP, "Adaptive", set_adaptive, "yes or no" },
-	{ GROUP, "Threshold", set_threshold, "a number from 1 to 1000" },
-	{ GROUP, "TimeoutMin", set_timeout_min,
-	  "from 5ms to 600s with its unit, such as 200ms" },
-	{ GROUP, "TimeoutMax", set_timeout_max,
-	  "from 5ms to 600s with its unit, such as 2s" },
-	{ GROUP, "Election", set_election, "yes or no" },
-	{ GROUP, "AutoReplace", set_auto_replace, "yes or no" },
-	{ GROUP, "Roaming", set_roaming, "interface, any or no" },
-	{ GROUP, "Realtime", set_realtime, "yes or no" },
+	{ GROUP, "Metrics", CONFIG_STRING(METRICS, AT(metrics),
+	  "an absolute path that ends in .prom") },
+	{ GROUP, "Durability", CONFIG_WORD(AT(durability), durabilities, "sync or memory") },
+	{ GROUP, "Interval",
+	  CONFIG_RANGE(TIME, AT(interval), CONFIG_INTERVAL_MIN, CONFIG_INTERVAL_MAX,
+		       "from 5ms to 10s with its unit, such as 100ms") },
+	{ GROUP, "Adaptive", CONFIG_BOOL(AT(adaptive)) },
+	{ GROUP, "Threshold", CONFIG_RANGE(NUMBER, AT(threshold), 1, CONFIG_THRESHOLD_LIMIT,
+	  "a number from 1 to 1000") },
+	{ GROUP, "TimeoutMin",
+	  CONFIG_RANGE(TIME, AT(timeout_min), CONFIG_INTERVAL_MIN, CONFIG_TIMEOUT_LIMIT,
+		       "from 5ms to 600s with its unit, such as 200ms") },
+	{ GROUP, "TimeoutMax",
+	  CONFIG_RANGE(TIME, AT(timeout_max), CONFIG_INTERVAL_MIN, CONFIG_TIMEOUT_LIMIT,
+		       "from 5ms to 600s with its unit, such as 2s") },
+	{ GROUP, "Election", CONFIG_BOOL(AT(election)) },
+	{ GROUP, "AutoReplace", CONFIG_BOOL(AT(auto_replace)) },
+	{ GROUP, "Roaming", CONFIG_WORD(AT(roaming), roamings, "interface, any or no") },
+	{ GROUP, "Realtime", CONFIG_BOOL(AT(realtime)) },
 	{ GROUP, "DSCP", set_dscp,
 	  "a decimal number from 0 to 63, ef, cs0 to cs7, or afXY with X from 1 to 4 and Y from 1 to 3" },
 	{ GROUP, "HeartbeatPort", set_heartbeat_port,
 	  "a port from 1 to 65535" },
-	{ GROUP, "Window", set_window, "a power of two from 16 to 4096" },
-	{ GROUP, "LogSize", set_log_size, "a power of two from 32 to 65536" },
-	{ GROUP, "Memory", set_memory,
-	  "from 1M to 1G with its unit, such as 64M" },
+	{ GROUP, "Window", CONFIG_RANGE(POWER, AT(window), PAXOS_NL_WINDOW_MIN, PAXOS_NL_WINDOW_MAX,
+	  "a power of two from 16 to 4096") },
+	{ GROUP, "LogSize",
+	  CONFIG_RANGE(POWER, AT(log_size), 2 * PAXOS_NL_WINDOW_MIN, PAXOS_NL_LOG_SIZE_MAX,
+		       "a power of two from 32 to 65536") },
+	{ GROUP, "Memory", CONFIG_RANGE(SIZE, AT(bytes), PAXOS_NL_BYTES_MIN, PAXOS_NL_BYTES_MAX,
+	  "from 1M to 1G with its unit, such as 64M") },
 	{ GROUP, "TransferRate", set_transfer_rate,
 	  "auto, or from 1M to 1G a second with its unit, such as 32M" },
-	{ GROUP, "LogSpace", set_log_space,
-	  "from 16M to 1T with its unit, such as 4G" },
-	{ GROUP, "SnapshotAfter", set_snapshot_after,
-	  "from 1M to 1T with its unit, such as 64M" },
-	{ GROUP, "SnapshotsKept", set_snapshots_kept,
-	  "a number from 1 to 100" },
+	{ GROUP, "LogSpace",
+	  CONFIG_RANGE(SIZE, AT(log_space), CONFIG_LOG_SPACE_MIN, CONFIG_LOG_SPACE_MAX,
+		       "from 16M to 1T with its unit, such as 4G") },
+	{ GROUP, "SnapshotAfter",
+	  CONFIG_RANGE(SIZE, AT(snapshot_after), CONFIG_SNAPSHOT_AFTER_MIN, CONFIG_SNAPSHOT_AFTER_MAX,
+		       "from 1M to 1T with its unit, such as 64M") },
+	{ GROUP, "SnapshotsKept",
+	  CONFIG_RANGE(NUMBER, AT(snapshots_kept), 1, CONFIG_SNAPSHOTS_KEPT_MAX,
+		       "a number from 1 to 100") },
 	{ GROUP, "RetiredSubsystems", set_retired,
 	  "a list of 1 to 8 names of up to 15 bytes" },
 	{ GROUP, "FeatureLevel", set_feature_level, "a number from 0 to 255" },
-	{ GROUP, "PrepareQuorum", set_q1, "a number of voters" },
-	{ GROUP, "AcceptQuorum", set_q2, "a number of voters" },
+	{ GROUP, "PrepareQuorum", CONFIG_RANGE(NUMBER, AT(q1), 1, PAXOS_NL_MEMBERS_MAX,
+	  "a number of voters") },
+	{ GROUP, "AcceptQuorum", CONFIG_RANGE(NUMBER, AT(q2), 1, PAXOS_NL_MEMBERS_MAX,
+	  "a number of voters") },
 	{ GROUP, "Grant", config_set_grant,
 	  "a user or @group; read, write, lock or service; a prefix or a name; and optionally a quota" },
 	{ MEMBER, "Id", set_member_id, "a number from 1 to 64" },
 	{ MEMBER, "Address", set_member_address,
 	  "a host name or an IP address, with an optional port" },
 	{ MEMBER, "Role", set_member_role, "voter, learner or invited" },
-	{ MEMBER, "Priority", set_member_priority, "a number from 0 to 255" },
+	{ MEMBER, "Priority",
+	  CONFIG_RANGE(NUMBER, CONFIG_MEMBER(struct config_member, priority), 0, UINT8_MAX,
+		       "a number from 0 to 255") },
 	{ MEMBER, "SecondAddress", set_member_second,
 	  "a host's IP address without a port: it has the ports of Address" },
 };
@@ -547,8 +368,7 @@ const struct key config_keys[KEYS_MAX] = {
 bool config_is_path(const struct key *key)
 {
 	return key->set == set_key_file || key->set == set_other_key_file ||
-	       key->set == set_state_directory ||
-	       key->set == set_metrics;
+	       key->set == set_state_directory || key->field.type == CONFIG_TYPE_METRICS;
 }
 
 #define FIELD(field) offsetof(struct config, field), \

@@ -5,7 +5,7 @@
 /* config.c reads lines, and finds in config_keys.c what each key sets. */
 
 #include <stdbool.h>
-#include "base/config_lines.h"
+#include "base/config_table.h"
 #include "member/config.h"
 
 enum section {
@@ -15,11 +15,13 @@ enum section {
 };
 
 struct parser;
+/* Either @set takes the value, or @field: in struct config or config_member, by @section. */
 struct key {
 	enum section section;
 	const char *name;
 	int (*set)(struct parser *parser, const char *value);
 	const char *should;
+	struct config_field field;
 };
 
 #define KEYS_MAX 48

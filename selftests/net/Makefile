@@ -33,8 +33,8 @@ WAL := $(addprefix $(ROOT)/agent/paxosd/storage/wal/,wal.c segment.c read.c form
 	file.c zero.c summary.c)
 $(OUTPUT)/logwrites: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/logwrites: LDLIBS += -lsodium -lisal
-HERALD := $(addprefix $(ROOT)/agent/,base/address.c base/config_lines.c base/plain_text.c \
-	base/whole_file.c member/config.c member/config_grants.c member/config_keys.c \
+HERALD := $(addprefix $(ROOT)/agent/,base/address.c base/config_lines.c base/config_table.c \
+	base/plain_text.c base/whole_file.c member/config.c member/config_grants.c member/config_keys.c \
 	member/config_names.c paxosd/peer/heartbeat.c)
 $(OUTPUT)/herald: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
 $(OUTPUT)/herald: LDLIBS += -lsodium

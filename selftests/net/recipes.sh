@@ -28,7 +28,7 @@ three_hosts_have_a_store() {
 	refused 1 'nobody was elected' on 1 paxosctl elect --show office
 	refused 1 'give the command' on 1 paxosctl elect office
 	refused 1 'no /' on 1 paxosctl elect a/b -- true
-	refused 1 'at least 1s' on 1 paxosctl elect --ttl 1ms a -- true
+	refused 1 'a time from 1s to 1d' on 1 paxosctl elect --ttl 1ms a -- true
 }
 
 the_next_is_elected_when_the_winner_dies() {

@@ -71,7 +71,7 @@ without_a_quorum_it_says_so() {
 }
 
 wrong_words_are_refused() {
-	refused 1 'time of at least 100ms' on 1 paxosctl top -i 10ms
+	refused 1 'a time from 100ms to 1d' on 1 paxosctl top -i 10ms
 	refused 1 'count' on 1 paxosctl top -n 0
 	refused 1 'no group 9|there is 1|no such group' on 1 paxosctl top -g 9 -n 1
 }

@@ -11,6 +11,7 @@
 #include "options.h"
 
 #define DNS_PORT   "8600"
+#define DNS_TTL    "whole seconds from 0s to 86400s"
 #define LABEL_MOST 63
 #define META_MOST  (16 << 10)
 
@@ -140,45 +141,17 @@ static const char *set_recursor(struct settings *settings, const char *value)
 	return NULL;
 }
 
-static const char *set_dns_ttl(struct settings *settings, const char *value)
+static const char *check_dns_ttl(struct settings *settings, const char *value)
 {
 	(void)settings;
-	return config_time(value, 0, 86400000, &options.dns_ttl) || options.dns_ttl % 1000 ?
-		       "whole seconds from 0s to 86400s" : NULL;
-}
-
-static const char *set_time(uint32_t *ms, const char *value)
-{
-	return config_time(value, NODE_TIMEOUT_LEAST, NODE_TIMEOUT_MOST, ms) ?
-		       "a time from 100ms to 3600s, such as 10s" : NULL;
-}
-
-static const char *set_node_timeout(struct settings *settings, const char *value)
-{
-	(void)settings;
-	return set_time(&options.node_timeout, value);
-}
-
-static const char *set_dead_client_timeout(struct settings *settings, const char *value)
-{
-	int64_t ns;
-
-	(void)settings;
-	if (!parse_duration(value, &ns) || ns < 1000000000 || ns / 1000000 > 1000 * 3600000LL)
-		return "a time from 1s to 1000h, such as 72h";
-	options.dead_client_timeout = ns / 1000000;
-	return NULL;
+	(void)value;
+	return options.dns_ttl % 1000 ? DNS_TTL : NULL;
 }
 
 static const char *set_servers(struct settings *settings, const char *value)
 {
 	settings->remote = true;
 	return servers_add(value);
-}
-
-static const char *set_server_ca(struct settings *settings, const char *value)
-{
-	return settings_path(settings->server_ca, value);
 }
 
 static const char *set_server_name(struct settings *settings, const char *value)
@@ -191,21 +164,6 @@ static const char *set_agent_token(struct settings *settings, const char *value)
 {
 	(void)settings;
 	return access_load_secret(value, &options.agent_token);
-}
-
-static const char *set_min_session_ttl(struct settings *settings, const char *value)
-{
-	(void)settings;
-	return set_time(&options.min_session_ttl, value);
-}
-
-static const char *set_services(struct settings *settings, const char *value)
-{
-	(void)settings;
-	if (value[0] != '/' || strlen(value) >= sizeof(options.services))
-		return "the absolute path of a directory";
-	strcpy(options.services, value);
-	return NULL;
 }
 
 static const char *set_tokens(struct settings *settings, const char *value, enum access access)
@@ -238,73 +196,42 @@ static const char *set_default_token(struct settings *settings, const char *valu
 	return access_load_secret(value, &options.default_token);
 }
 
-static const char *set_script_checks(struct settings *settings, const char *value)
-{
-	(void)settings;
-	return settings_flag(&options.script_checks, value);
-}
-
-static const char *set_only_passing(struct settings *settings, const char *value)
-{
-	(void)settings;
-	return settings_flag(&options.only_passing, value);
-}
-
-static const char *set_value_size(struct settings *settings, const char *value)
-{
-	(void)settings;
-	return settings_value_size(&options.value_size, value);
-}
-
-/* In base64, that is enough for the largest value. */
-static const char *set_txn_size(struct settings *settings, const char *value)
-{
-	(void)settings;
-	return config_size(value, 2 << 20, &options.txn_size) && options.txn_size >= 64 << 10 ?
-		       NULL : "a size from 64K to 2M";
-}
-
 const struct config_key options_keys[] = {
-	{ "Group", 0, settings_group },
-	{ "User", 0, settings_user },
-	{ "Servers", CONFIG_REPEATED | CONFIG_LIST, set_servers },
-	{ "ServerCA", CONFIG_PATH, set_server_ca },
-	{ "ServerName", 0, set_server_name },
-	{ "AgentTokenFile", CONFIG_PATH | CONFIG_SECRET, set_agent_token },
-	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
-	{ "AllowPlaintext", 0, settings_allow_plaintext },
-	{ "AllowAnonymous", 0, settings_allow_anonymous },
-	{ "AllowSnapshot", 0, settings_snapshot },
-	{ "TokenFile", CONFIG_PATH | CONFIG_SECRET, set_write_tokens },
-	{ "ReadOnlyTokenFile", CONFIG_PATH | CONFIG_SECRET, set_read_tokens },
-	{ "ACLDefaultPolicy", 0, set_acl },
-	{ "DefaultTokenFile", CONFIG_PATH | CONFIG_SECRET, set_default_token },
-	{ "Certificate", CONFIG_PATH, settings_certificate },
-	{ "PrivateKey", CONFIG_PATH | CONFIG_SECRET, settings_private_key },
-	{ "ClientCA", CONFIG_PATH, settings_client_ca },
-	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
-	{ "CipherPriority", 0, settings_cipher_priority },
-	{ "Prefix", 0, settings_prefix },
-	{ "Quota", 0, settings_quota },
-	{ "Metrics", CONFIG_PATH, settings_metrics },
-	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
-	{ "NodeName", 0, set_node },
-	{ "NodeAddress", 0, set_address },
-	{ "NodeMeta", CONFIG_REPEATED, set_meta },
-	{ "NodeTimeout", 0, set_node_timeout },
-	{ "DeadClientTimeout", 0, set_dead_client_timeout },
-	{ "Datacenter", 0, set_datacenter },
-	{ "Domain", 0, set_domain },
-	{ "DNSListen", CONFIG_REPEATED | CONFIG_LIST, set_dns_listen },
-	{ "DNSTTL", 0, set_dns_ttl },
-	{ "DNSOnlyPassing", 0, set_only_passing },
-	{ "DNSRecursor", CONFIG_REPEATED | CONFIG_LIST, set_recursor },
-	{ "MinSessionTTL", 0, set_min_session_ttl },
-	{ "MaxTxnOps", 0, settings_max_txn_ops },
-	{ "MaxTxnSize", 0, set_txn_size },
-	{ "MaxValueSize", 0, set_value_size },
-	{ "ServiceDirectory", CONFIG_PATH, set_services },
-	{ "ScriptChecks", 0, set_script_checks },
+	SETTINGS_KEYS,
+	{ "Servers", CONFIG_REPEATED | CONFIG_LIST, .set = set_servers },
+	{ "ServerCA", CONFIG_PATH, SETTINGS_PATH(CONFIG_SETTING(server_ca)) },
+	{ "ServerName", 0, .set = set_server_name },
+	{ "AgentTokenFile", CONFIG_PATH | CONFIG_SECRET, .set = set_agent_token },
+	SETTINGS_KEY_SNAPSHOT,
+	{ "TokenFile", CONFIG_PATH | CONFIG_SECRET, .set = set_write_tokens },
+	{ "ReadOnlyTokenFile", CONFIG_PATH | CONFIG_SECRET, .set = set_read_tokens },
+	{ "ACLDefaultPolicy", 0, .set = set_acl },
+	{ "DefaultTokenFile", CONFIG_PATH | CONFIG_SECRET, .set = set_default_token },
+	{ "NodeName", 0, .set = set_node },
+	{ "NodeAddress", 0, .set = set_address },
+	{ "NodeMeta", CONFIG_REPEATED, .set = set_meta },
+	{ "NodeTimeout", 0,
+	  CONFIG_RANGE(TIME, CONFIG_GLOBAL(options.node_timeout), NODE_TIMEOUT_LEAST,
+		       NODE_TIMEOUT_MOST, "a time from 100ms to 3600s, such as 10s") },
+	{ "DeadClientTimeout", 0,
+	  CONFIG_RANGE(TIME, CONFIG_GLOBAL(options.dead_client_timeout), 1000, 1000 * 3600000U,
+		       "a time from 1s to 1000h, such as 72h") },
+	{ "Datacenter", 0, .set = set_datacenter },
+	{ "Domain", 0, .set = set_domain },
+	{ "DNSListen", CONFIG_REPEATED | CONFIG_LIST, .set = set_dns_listen },
+	{ "DNSTTL", 0, CONFIG_RANGE(TIME, CONFIG_GLOBAL(options.dns_ttl), 0, CONFIG_DAY, DNS_TTL),
+	  .set = check_dns_ttl },
+	{ "DNSOnlyPassing", 0, CONFIG_BOOL(CONFIG_GLOBAL(options.only_passing)) },
+	{ "DNSRecursor", CONFIG_REPEATED | CONFIG_LIST, .set = set_recursor },
+	{ "MinSessionTTL", 0, SETTINGS_TIME(options.min_session_ttl) },
+	SETTINGS_KEY_TXN_OPS,
+	/* In base64, 2M is enough for the largest value. */
+	{ "MaxTxnSize", 0, CONFIG_RANGE(SIZE, CONFIG_GLOBAL(options.txn_size), 64 << 10, 2 << 20,
+					"a size from 64K to 2M") },
+	{ "MaxValueSize", 0, SETTINGS_VALUE_SIZE(options.value_size) },
+	{ "ServiceDirectory", CONFIG_PATH,
+	  CONFIG_STRING(FILE, CONFIG_GLOBAL(options.services), "the absolute path of a directory") },
+	{ "ScriptChecks", 0, CONFIG_BOOL(CONFIG_GLOBAL(options.script_checks)) },
 };
 
 _Static_assert(sizeof(options_keys) == OPTIONS_KEYS * sizeof(*options_keys), "OPTIONS_KEYS");

@@ -24,31 +24,13 @@ static const char *set_advertise(struct settings *settings, const char *value)
 	return NULL;
 }
 
-static const char *set_progress(struct settings *settings, const char *value)
-{
-	return config_time(value, 100, 3600000, &settings->progress) ?
-		       "a time from 100ms to 3600s, such as 5s" : NULL;
-}
-
 static const struct config_key keys[] = {
-	{ "Group", 0, settings_group },
-	{ "User", 0, settings_user },
-	{ "Listen", CONFIG_REPEATED | CONFIG_LIST, settings_listen },
-	{ "AllowPlaintext", 0, settings_allow_plaintext },
-	{ "AllowAnonymous", 0, settings_allow_anonymous },
-	{ "Certificate", CONFIG_PATH, settings_certificate },
-	{ "PrivateKey", CONFIG_PATH | CONFIG_SECRET, settings_private_key },
-	{ "ClientCA", CONFIG_PATH, settings_client_ca },
-	{ "RevocationList", CONFIG_PATH, settings_revocation_list },
-	{ "CipherPriority", 0, settings_cipher_priority },
-	{ "Prefix", 0, settings_prefix },
-	{ "Quota", 0, settings_quota },
-	{ "Advertise", 0, set_advertise },
-	{ "ProgressInterval", 0, set_progress },
-	{ "MaxTxnOps", 0, settings_max_txn_ops },
-	{ "Metrics", CONFIG_PATH, settings_metrics },
-	{ "MetricsListen", CONFIG_REPEATED | CONFIG_LIST, settings_metrics_listen },
-	{ "AllowSnapshot", 0, settings_snapshot },
+	SETTINGS_KEYS,
+	{ "Advertise", 0, .set = set_advertise },
+	{ "ProgressInterval", 0, CONFIG_RANGE(TIME, CONFIG_SETTING(progress), 100, 3600000,
+					      "a time from 100ms to 3600s, such as 5s") },
+	SETTINGS_KEY_TXN_OPS,
+	SETTINGS_KEY_SNAPSHOT,
 };
 
 static const struct foreign foreign[] = {

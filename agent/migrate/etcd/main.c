@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <err.h>
+#include <errno.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,8 +9,6 @@
 #include "base/config_lines.h"
 #include "base/daemon.h"
 #include "commands.h"
-
-#define DAY_MS	(24 * 3600 * 1000)
 
 static const char usage[] =
 	"usage: paxos-etcd-migrate import [SOURCE] -c CONFIG [--gateway-config FILE]\n"
@@ -117,10 +116,11 @@ static void read_flags(const struct command *command, int argc, char **argv)
 static uint32_t read_time(const char *flag, const char *text)
 {
 	uint32_t ms;
+	const int error = config_time(text, true, 1, CONFIG_DAY, &ms);
 
-	if (config_time(text, 1, DAY_MS, &ms))
-		errx(EXIT_FAILURE, "--%s must be a time such as 500ms or 30s, not '%s'",
-		     flag, text);
+	if (error)
+		errx(EXIT_FAILURE, "--%s must be %s, not '%s'", flag,
+		     error == -EDOM ? CONFIG_WHOLE_MS : "a time from 1ms to 1d, such as 30s", text);
 	return ms;
 }
 

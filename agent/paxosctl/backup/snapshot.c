@@ -218,16 +218,12 @@ int snapshot_take_complete(const struct arguments *arguments, uint32_t group,
 
 int run_snapshot_save(const struct arguments *arguments)
 {
-	const char *text = argument(arguments, "wait");
 	uint32_t group, timeout, wait = CONTROL_SNAPSHOT_MS;
 	struct outcome barrier;
 	struct kernel *kernel;
 	int result;
 
-	if (text && !parse_time(text, &wait))
-		return wrong(arguments, "--wait must be a time such as 60s, not '%s'",
-			     text);
-	if (argument_timeout(arguments, &timeout))
+	if (argument_time(arguments, "wait", 1, &wait) || argument_timeout(arguments, &timeout))
 		return EXIT_ERROR;
 	if (!argument(arguments, "timeout") && wait < timeout)
 		timeout = wait;

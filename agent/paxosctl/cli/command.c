@@ -226,34 +226,40 @@ int argument_number(const struct arguments *arguments, const char *name,
 	return -1;
 }
 
-bool parse_time(const char *text, uint32_t *ms)
+static const char *time_text(char text[16], uint32_t ms)
 {
-	double factor = 1000, number;
-	char *end;
+	snprintf(text, 16, ms % 1000 ? "%ums" : "%us", ms % 1000 ? ms : ms / 1000);
+	return ms == CONFIG_DAY ? "1d" : text;
+}
 
-	if (text[0] < '0' || text[0] > '9')
-		return false;
-	number = strtod(text, &end);
-	if (!strcmp(end, "ms"))
-		factor = 1;
-	else if (*end && strcmp(end, "s"))
-		return false;
-	if (number * factor < 1 || number * factor > 24 * 3600 * 1000)
-		return false;
-	*ms = number * factor;
-	return true;
+int parse_time(const struct arguments *arguments, const char *what, const char *text,
+	       uint32_t least, uint32_t most, uint32_t *ms)
+{
+	const int error = config_time(text, true, least, most, ms);
+	char from[16], to[16];
+
+	if (!error)
+		return EXIT_FINE;
+	if (error == -EDOM)
+		return wrong(arguments, "%s must be " CONFIG_WHOLE_MS ", not '%s'", what, text);
+	return wrong(arguments, "%s must be a time from %s to %s, such as 10s or 1m, not '%s'", what,
+		     time_text(from, least), time_text(to, most), text);
+}
+
+int argument_time(const struct arguments *arguments, const char *name, uint32_t least,
+		  uint32_t *ms)
+{
+	const char *value = argument(arguments, name);
+	char option[32];
+
+	snprintf(option, sizeof(option), "--%s", name);
+	return value ? parse_time(arguments, option, value, least, CONFIG_DAY, ms) : EXIT_FINE;
 }
 
 int argument_timeout(const struct arguments *arguments, uint32_t *ms)
 {
-	const char *value = argument(arguments, "timeout");
-
 	*ms = TIMEOUT_DEFAULT;
-	if (!value || parse_time(value, ms))
-		return 0;
-	wrong(arguments, "--timeout must be a time from 1ms to a day, such as 2s or 500ms, not '%s'",
-	      value);
-	return -1;
+	return argument_time(arguments, "timeout", 1, ms) ? -1 : 0;
 }
 
 bool parse_size(const char *text, uint32_t *bytes)

@@ -100,6 +100,9 @@ const char *argument(const struct arguments *arguments, const char *name);
  */
 int argument_number(const struct arguments *arguments, const char *name,
 		    uint64_t least, uint64_t most, uint64_t *number);
+/* The same for a time in ms, up to a day. Returns EXIT_FINE or EXIT_ERROR. */
+int argument_time(const struct arguments *arguments, const char *name, uint32_t least,
+		  uint32_t *ms);
 /* --timeout in ms, or the default. */
 int argument_timeout(const struct arguments *arguments, uint32_t *ms);
 /* Like complain(), with the subcommand's name first. Returns EXIT_ERROR. */
@@ -108,8 +111,9 @@ int wrong(const struct arguments *arguments, const char *format, ...);
 
 bool parse_number(const char *text, uint64_t least, uint64_t most,
 		  uint64_t *number);
-/* "1.5s", "200ms", "2" (seconds) */
-bool parse_time(const char *text, uint32_t *ms);
+/* "1.5s", "2m", "2" (seconds). Returns EXIT_FINE, or EXIT_ERROR after a complaint about @what. */
+int parse_time(const struct arguments *arguments, const char *what, const char *text,
+	       uint32_t least, uint32_t most, uint32_t *ms);
 /* "64M", "4096K", "1G", "1048576" */
 bool parse_size(const char *text, uint32_t *bytes);
 

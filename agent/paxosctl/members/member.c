@@ -47,13 +47,8 @@ static const struct doing there_votes = {
 /* How long a member may take to catch up, in ms. */
 static int read_wait(const struct arguments *arguments, uint32_t *wait)
 {
-	const char *value = argument(arguments, "wait");
-
 	*wait = WAIT_DEFAULT_MS;
-	if (!value || parse_time(value, wait))
-		return 0;
-	wrong(arguments, "--wait must be a time such as 30s, not '%s'", value);
-	return -1;
+	return argument_time(arguments, "wait", 1, wait);
 }
 
 static int read_id(const struct arguments *arguments, unsigned int at,

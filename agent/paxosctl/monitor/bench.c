@@ -53,8 +53,8 @@ static int read_options(const struct arguments *arguments, struct plan *plan)
 	if (size && (!parse_size(size, &plan->size) || plan->size > PAXOS_KV_VALUE_MAX))
 		return wrong(arguments, "--size must be from 0 to 1536K, not '%s'", size);
 	if (duration &&
-	    (!parse_time(duration, &plan->duration) || plan->duration > DURATION_MAX_MS))
-		return wrong(arguments, "--duration must be from 1ms to 60s, not '%s'", duration);
+	    parse_time(arguments, "--duration", duration, 1, DURATION_MAX_MS, &plan->duration))
+		return EXIT_ERROR;
 	if (argument_number(arguments, "parallel", 1, BENCH_PARALLEL_MAX, &plan->parallel) ||
 	    argument_number(arguments, "count", 1, COUNT_MAX, &plan->count))
 		return EXIT_ERROR;

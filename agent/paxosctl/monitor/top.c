@@ -296,19 +296,14 @@ static int on_terminal(struct top *top)
 
 int run_top(const struct arguments *arguments)
 {
-	const char *interval = argument(arguments, "interval");
 	static struct top top;
 	bool terminal;
 	int result;
 
 	top.arguments = arguments;
 	top.interval = INTERVAL_MS;
-	if (interval && (!parse_time(interval, &top.interval) ||
-			 top.interval < INTERVAL_MIN_MS))
-		return wrong(arguments,
-			     "--interval must be a time of at least 100ms, such as 2s, not '%s'",
-			     interval);
-	if (argument_number(arguments, "count", 1, UINT32_MAX, &top.count))
+	if (argument_time(arguments, "interval", INTERVAL_MIN_MS, &top.interval) ||
+	    argument_number(arguments, "count", 1, UINT32_MAX, &top.count))
 		return EXIT_ERROR;
 	terminal = !top.count && !print_json && isatty(STDIN_FILENO) &&
 		   isatty(STDOUT_FILENO);

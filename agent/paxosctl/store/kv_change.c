@@ -398,8 +398,8 @@ int run_kv_history(const struct arguments *arguments)
 	else if (!strcmp(kept, "auto"))
 		request.number = PAXOS_KV_HISTORY_AUTO;
 	else if (!parse_number(kept, 1, INT64_MAX, &request.number) &&
-		 !parse_time(kept, &ms))
-		return wrong(arguments, "'%s': give a number of revisions, such as 10000, a time of up to a day, such as 3600s, all, or auto",
+		 config_time(kept, true, 1, CONFIG_DAY, &ms))
+		return wrong(arguments, "'%s': give a number of revisions, such as 10000, a time of up to a day in whole milliseconds, such as 1h, all, or auto",
 			     kept);
 	request.ttl = ms;
 	return change(arguments, &request);
@@ -450,10 +450,8 @@ int run_kv_lease(const struct arguments *arguments)
 	if (!strcmp(what, "list") && !*operand)
 		return list_leases(arguments);
 	if (!strcmp(what, "grant")) {
-		if (!parse_time(operand, &ttl) || !ttl)
-			return wrong(arguments, "grant '%s': give a time, such as 10s",
-				     operand);
-		if (argument_number(arguments, "id", 1, UINT64_MAX, &id))
+		if (parse_time(arguments, "the TTL", operand, 1, CONFIG_DAY, &ttl) ||
+		    argument_number(arguments, "id", 1, UINT64_MAX, &id))
 			return EXIT_ERROR;
 		return change(arguments, &(struct paxos_request){
 			.op = PAXOS_OP_GRANT,

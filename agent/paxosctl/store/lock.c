@@ -238,7 +238,7 @@ static int prepare(const struct arguments *arguments, struct lock *lock)
 	lock->ttl = TTL_MS;
 	lock->give_up = UINT64_MAX;
 	if (check_name(arguments, arguments->operands[0]) ||
-	    argument_ttl(arguments, "ttl", &lock->ttl))
+	    argument_time(arguments, "ttl", TTL_MIN_MS, &lock->ttl))
 		return EXIT_ERROR;
 	if (argument_wait(arguments, &timeout, &given))
 		return EXIT_ERROR;

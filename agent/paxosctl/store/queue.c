@@ -116,8 +116,8 @@ int run_queue_pop(const struct arguments *arguments)
 	struct store store;
 	int result;
 
-	if (check_name(arguments, name) || argument_ttl(arguments, "ttl", &ttl) ||
-	    argument_time(arguments, "wait", &patience) ||
+	if (check_name(arguments, name) || argument_time(arguments, "ttl", TTL_MIN_MS, &ttl) ||
+	    argument_time(arguments, "wait", 0, &patience) ||
 	    argument_number(arguments, "attempts", 0, PAXOS_ATTEMPTS_MAX, &attempts))
 		return EXIT_ERROR;
 	if (store_open(arguments, &store))
@@ -196,7 +196,7 @@ int run_queue_release(const struct arguments *arguments)
 {
 	uint32_t delay = 0;
 
-	if (argument_time(arguments, "delay", &delay))
+	if (argument_time(arguments, "delay", 0, &delay))
 		return EXIT_ERROR;
 	return use_claim(arguments, (struct paxos_request){
 		.op = PAXOS_OP_RELEASE,

@@ -335,9 +335,10 @@ int run_queue_work(const struct arguments *arguments)
 
 	if (arguments->n_operands < 2)
 		return wrong(arguments, "give the command after --");
-	if (check_name(arguments, arguments->operands[0]) || argument_ttl(arguments, "ttl", &ttl) ||
-	    argument_time(arguments, "wait", &wait) ||
-	    argument_time(arguments, "delay", &worker.delay) ||
+	if (check_name(arguments, arguments->operands[0]) ||
+	    argument_time(arguments, "ttl", TTL_MIN_MS, &ttl) ||
+	    argument_time(arguments, "wait", 0, &wait) ||
+	    argument_time(arguments, "delay", 0, &worker.delay) ||
 	    argument_number(arguments, "attempts", 0, PAXOS_ATTEMPTS_MAX, &worker.pop.limit) ||
 	    check_command(arguments, arguments->operands[1]))
 		return EXIT_ERROR;

@@ -11,30 +11,6 @@ int check_name(const struct arguments *arguments, const char *name)
 		     name, PAXOS_NAME_MAX);
 }
 
-int argument_ttl(const struct arguments *arguments, const char *option,
-		 uint32_t *ms)
-{
-	const char *text = argument(arguments, option);
-
-	if (!text || (parse_time(text, ms) && *ms >= TTL_MIN_MS))
-		return EXIT_FINE;
-	return wrong(arguments, "--%s '%s': this must be a time of at least 1s",
-		     option, text);
-}
-
-int argument_time(const struct arguments *arguments, const char *option, uint32_t *ms)
-{
-	const char *text = argument(arguments, option);
-
-	if (!text || parse_time(text, ms))
-		return EXIT_FINE;
-	if (!strcmp(text, "0") || !strcmp(text, "0s")) {
-		*ms = 0;
-		return EXIT_FINE;
-	}
-	return wrong(arguments, "--%s '%s': this must be a time such as 10s", option, text);
-}
-
 int argument_wait(const struct arguments *arguments, uint32_t *ms, bool *given)
 {
 	const char *text = argument(arguments, "wait");
@@ -44,7 +20,7 @@ int argument_wait(const struct arguments *arguments, uint32_t *ms, bool *given)
 		return *given ? argument_timeout(arguments, ms) : EXIT_FINE;
 	if (argument(arguments, "timeout"))
 		return wrong(arguments, "--wait and --timeout mean the same here: give one");
-	return argument_time(arguments, "wait", ms);
+	return argument_time(arguments, "wait", 0, ms);
 }
 
 struct filter {

@@ -44,14 +44,6 @@ int run_service_watch(const struct arguments *arguments);
  * complaint.
  */
 int check_name(const struct arguments *arguments, const char *name);
-/*
- * Read the time that is given with --@option. *ms does not change if there is
- * none. Returns the same.
- */
-int argument_ttl(const struct arguments *arguments, const char *option,
-		 uint32_t *ms);
-/* The same for any time. */
-int argument_time(const struct arguments *arguments, const char *option, uint32_t *ms);
 #define LOCK_OWNER_SIZE	128
 /* lock_show.c: what the key of a lock tells others about this process. */
 void lock_owner(char text[LOCK_OWNER_SIZE], time_t since);

@@ -270,7 +270,7 @@ int run_service_register(const struct arguments *arguments)
 		id = host;
 	if (check_name(arguments, arguments->operands[0]) ||
 	    check_name(arguments, id) ||
-	    argument_ttl(arguments, "ttl", &service.ttl))
+	    argument_time(arguments, "ttl", TTL_MIN_MS, &service.ttl))
 		return EXIT_ERROR;
 	snprintf(service.key, sizeof(service.key), PAXOS_KEYS_SERVICE "%s/%s",
 		 arguments->operands[0], id);

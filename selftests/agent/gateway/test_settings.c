@@ -63,7 +63,11 @@ static void test_all(void **state)
 	assert_int_equal(read_text(&settings,
 				   "group = 7 # seven\nListen = /run/x\n"
 				   "listen = '[::1]:2379'\nListen = 127.0.0.1:2379\n"
-				   "Prefix = a/b/\nMetrics = /x/#1.prom\n"), 0);
+				   "Prefix = a/b/\nMetrics = /x/#1.prom\nAllowPlaintext = on\n"
+				   "AllowSnapshot = Off\nProgressInterval = 1m30s\n"), 0);
+	assert_true(settings.allow_plaintext);
+	assert_int_equal(settings.snapshot, SETTING_NO);
+	assert_int_equal(settings.progress, 90000);
 	assert_int_equal(settings.group, 7);
 	assert_int_equal(settings.n_listen, 3);
 	assert_string_equal(settings.listen[1], "[::1]:2379");

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <arpa/inet.h>
 #include <cmocka.h>
+#include "base/config_lines.h"
 #include "paxosctl/members/group.h"
 #include "paxosctl/monitor/status.h"
 #include "test.h"
@@ -156,10 +157,46 @@ static void numbers_in_words(void **state)
 	assert_string_equal(print_ballot(ballot, 0), "none");
 }
 
-static void parses_numbers_times_sizes(void **state)
+static void parses_times(void **state)
+{
+	static const struct {
+		const char *text;
+		uint32_t ms;
+	} times[] = {
+		{ "2", 2000 }, { "0.25", 250 }, { "1e1", 10000 }, { "1.5s", 1500 }, { "1.1s", 1100 },
+		{ "4.35s", 4350 }, { ".5s", 500 }, { "200ms", 200 }, { "2m", 120000 },
+		{ "2 MIN", 120000 }, { "+1h30m", 5400000 }, { "1h 1ms", 3600001 },
+		{ "0.5d", 43200000 }, { "1d", 86400000 }, { "3000us", 3 }, { "2000000ns", 2 },
+	};
+	static const char *const wrongs[] = {
+		"", "0", "s", "-1", " 1", "nan", "inf", "1e99", "1e999s", "1d1ms", "50d", "4294967297ms",
+		"1h30", "1w", "1ss", "1,5s", "1.2.3s", "1s-1s",
+	};
+	static const char *const too_fine[] = { "1.5ms", "0.3333", "1500us", "1.000000001s" };
+	const struct arguments arguments = { .command = commands };
+	char said[100];
+	uint32_t ms;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++)
+		if (parse_time(&arguments, "it", times[i].text, 1, CONFIG_DAY, &ms) || ms != times[i].ms)
+			fail_msg("%s: %s", times[i].text, complaint());
+	for (size_t i = 0; i < sizeof(wrongs) / sizeof(*wrongs); i++) {
+		assert_int_equal(parse_time(&arguments, "it", wrongs[i], 1, CONFIG_DAY, &ms), EXIT_ERROR);
+		snprintf(said, sizeof(said), "from 1ms to 1d, such as 10s or 1m, not '%s'", wrongs[i]);
+		assert_non_null(strstr(complaint(), said));
+	}
+	for (size_t i = 0; i < sizeof(too_fine) / sizeof(*too_fine); i++) {
+		assert_int_equal(parse_time(&arguments, "it", too_fine[i], 1, CONFIG_DAY, &ms), EXIT_ERROR);
+		snprintf(said, sizeof(said), "a whole number of milliseconds, not '%s'", too_fine[i]);
+		assert_non_null(strstr(complaint(), said));
+	}
+}
+
+static void parses_numbers_and_sizes(void **state)
 {
 	uint64_t number;
-	uint32_t ms, bytes;
+	uint32_t bytes;
 
 	(void)state;
 	assert_true(parse_number("64", 1, 64, &number) && number == 64);
@@ -170,13 +207,6 @@ static void parses_numbers_times_sizes(void **state)
 	assert_false(parse_number("", 0, 64, &number));
 	assert_false(parse_number("18446744073709551616", 0, UINT64_MAX,
 				  &number));
-	assert_true(parse_time("2", &ms) && ms == 2000);
-	assert_true(parse_time("1.5s", &ms) && ms == 1500);
-	assert_true(parse_time("200ms", &ms) && ms == 200);
-	assert_false(parse_time("0", &ms));
-	assert_false(parse_time("2m", &ms));
-	assert_false(parse_time("nan", &ms));
-	assert_false(parse_time("1e99", &ms));
 	assert_true(parse_size("64M", &bytes) && bytes == 64 << 20);
 	assert_true(parse_size("1048576", &bytes) && bytes == 1 << 20);
 	assert_false(parse_size("4G", &bytes));
@@ -352,7 +382,8 @@ int main(void)
 		TEST(a_byte_is_escaped_alike_wherever_it_stands),
 		TEST(json_is_json),
 		TEST(numbers_in_words),
-		TEST(parses_numbers_times_sizes),
+		TEST(parses_numbers_and_sizes),
+		TEST(parses_times),
 		TEST(parses_members),
 		TEST(parses_options),
 		TEST(quotes_what_is_wrong),

@@ -274,6 +274,8 @@ static void test_bad_values(void **state)
 		    "Interval = 11s", "Interval = -5ms", "Interval = ms",
 		    "Interval = 18446744073709551s" },
 		  "Interval must be from 5ms to 10s with its unit, such as 100ms" },
+		{ { "Interval = 7.5ms", "Interval = 0.0105s", "Interval = 5001us" },
+		  "Interval must be a whole number of milliseconds" },
 		{ { "Adaptive = maybe", "Adaptive = 1" },
 		  "Adaptive must be yes or no" },
 		{ { "Threshold = 0", "Threshold = 1001", "Threshold = 8.5" },

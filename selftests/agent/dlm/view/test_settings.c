@@ -120,6 +120,10 @@ static void takes_files_of_other_editors(void **state)
 	assert_int_equal(read_text(&settings, ""), 0);
 	assert_string_equal(settings.cluster, "");
 	settings_free(&settings);
+	assert_int_equal(read_text(&settings, "Lease = 7.5s\nNeverPaused = true\n"), 0);
+	assert_int_equal(settings.lease, 7500);
+	assert_true(settings.never_paused);
+	settings_free(&settings);
 }
 
 static void each_mistake_has_its_sentence(void **state)
