@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "kernel.h"
 #include "lockspaces.h"
@@ -44,14 +44,6 @@ struct lockspace {
 	uint64_t recoveries;
 	char why[256];
 };
-
-static uint64_t now_ms(clockid_t clock)
-{
-	struct timespec now;
-
-	clock_gettime(clock, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
-}
 
 static struct lockspace *find(struct dlm *dlm, const char *name, size_t length)
 {
@@ -112,7 +104,7 @@ static void online(struct dlm *dlm, const char *name)
 	ls->kernel.life = dlm->life;
 	ls->kernel.self.life = dlm->life;
 	/* Later than any earlier stay of this life, whoever noted that. */
-	ls->kernel.self.since = now_ms(CLOCK_BOOTTIME);
+	ls->kernel.self.since = clock_ms(CLOCK_BOOTTIME);
 }
 
 static void offline(struct dlm *dlm, const char *name, bool recover)
@@ -461,7 +453,7 @@ static int step(struct dlm *dlm, struct lockspace *ls)
 							    ls->kernel.id);
 	view_next(&ls->keys, &ls->kernel, fenced, &asks, &plan);
 	if (plan.step != ls->plan.step || plan.hosts != ls->plan.hosts)
-		ls->since = now_ms(CLOCK_MONOTONIC);
+		ls->since = clock_ms(CLOCK_MONOTONIC);
 	ls->plan = plan;
 	switch (plan.step) {
 	case VIEW_RUNS:
@@ -558,7 +550,7 @@ static void describe(const struct lockspace *ls, struct control_lockspace *to)
 		    ls->plan.step == VIEW_AWAIT_FENCE ? ls->plan.hosts : 0;
 	to->number = ls->keys.number;
 	to->generation = ls->keys.generation;
-	to->since = now_ms(CLOCK_MONOTONIC) - ls->since;
+	to->since = clock_ms(CLOCK_MONOTONIC) - ls->since;
 	to->changes = ls->changes;
 	to->recoveries = ls->recoveries;
 	memcpy(to->name, ls->name, sizeof(ls->name));

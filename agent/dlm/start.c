@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <systemd/sd-daemon.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "base/whole_file.h"
 #include "hypervisor.h"
@@ -316,14 +316,6 @@ static void say_waits(struct dlm *dlm, const char *why)
 	sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000");
 }
 
-static time_t seconds(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec;
-}
-
 /*
  * A quorum may never come, so systemd is told at some point that the start is complete. Until
  * it really is, this file holds back the units that need the DLM.
@@ -355,7 +347,7 @@ static int ready_to_fence(struct dlm *dlm)
 int start(struct dlm *dlm, int signals, char *error, size_t size)
 {
 	struct pollfd stop = { .fd = signals, .events = POLLIN };
-	const time_t began = seconds();
+	const time_t began = clock_s(CLOCK_MONOTONIC);
 	bool holds_boot = true;
 	int result;
 
@@ -365,7 +357,7 @@ int start(struct dlm *dlm, int signals, char *error, size_t size)
 		if (dlm->status.runs && start_is_outdated(dlm))
 			return START_AGAIN;
 		say_waits(dlm, error);
-		if (holds_boot && (dlm->inert || seconds() - began >= BOOT_WAIT_S)) {
+		if (holds_boot && (dlm->inert || clock_s(CLOCK_MONOTONIC) - began >= BOOT_WAIT_S)) {
 			holds_boot = false;
 			mark_waiting(true);
 			sd_notify(0, "READY=1");

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "kernel.h"
 #include "members.h"
 #include "status.h"
@@ -14,14 +14,6 @@
 #define CLIENT_MS  1000	/* that one may take */
 #define LEADER_MS  2000	/* until there is a new one */
 #define SILENT_MS  30000
-
-static uint64_t now_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
-}
 
 /* Locks that only the dead host could give wait as soon as it is silent. */
 static void add_silent(struct control_lockspace *ls, const struct members *members,
@@ -92,7 +84,7 @@ static struct control_lockspace *last(struct status *status,
 	if (lockspaces)
 		memcpy(lockspaces, status->lockspaces,
 		       dlm->n * sizeof(*lockspaces));
-	age = now_ms() - status->said;
+	age = clock_ms(CLOCK_MONOTONIC) - status->said;
 	pthread_mutex_unlock(&status->lock);
 	for (i = 0; lockspaces && i < dlm->n; i++)
 		lockspaces[i].since += age;
@@ -213,7 +205,7 @@ void status_say(struct status *status, const struct control_dlm *dlm,
 	former = status->lockspaces;
 	status->lockspaces = lockspaces;
 	status->dlm = *dlm;
-	status->said = now_ms();
+	status->said = clock_ms(CLOCK_MONOTONIC);
 	pthread_mutex_unlock(&status->lock);
 	free(former);
 }

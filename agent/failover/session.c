@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <sys/epoll.h>
 #include <sys/signalfd.h>
-#include <time.h>
 #include <unistd.h>
 #include <systemd/sd-daemon.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "member/group_state.h"
 #include "session.h"
@@ -26,10 +26,7 @@ static uint64_t stopped_at;	/* when the units of a silent host are dead, or UINT
 
 uint64_t session_now(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_BOOTTIME, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
+	return clock_ms(CLOCK_BOOTTIME);
 }
 
 static uint64_t least(uint64_t a, uint64_t b)

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <linux/paxos_keys.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "fence/lease.h"
 #include "fence/thread.h"
@@ -16,14 +16,6 @@
 #define AGAIN_MS 5000	/* until a FenceCommand that has failed runs again */
 /* After that, whoever claimed to run it has no paxos-dlm any more. */
 #define CLAIM_MS ((PROGRAM_SECONDS + 10) * 1000)
-
-static uint64_t now_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
-}
 
 static uint64_t lease_of(const char *key, const char *prefix)
 {
@@ -114,7 +106,7 @@ static int take_claim(void *context, const struct store_pair *pair)
 		return 0;
 	dead->claim_seen = true;
 	if (dead->claim != pair->mod)
-		dead->claimed_at = now_ms();
+		dead->claimed_at = clock_ms(CLOCK_MONOTONIC);
 	dead->claim = pair->mod;
 	snprintf(text, sizeof(text), "%.*s", (int)pair->length,
 		 (const char *)pair->value);
@@ -131,7 +123,7 @@ static enum fence_program program_state(const struct fence *fence,
 	if (dead->program.pid)
 		return PROGRAM_RUNS;
 	if (!dead->claim || !dead->claimant ||
-	    now_ms() - dead->claimed_at >= CLAIM_MS)
+	    clock_ms(CLOCK_MONOTONIC) - dead->claimed_at >= CLAIM_MS)
 		return PROGRAM_NONE;
 	return dead->claimant == fence->settings.self ? PROGRAM_CLAIMED :
 							PROGRAM_RUNS;
@@ -209,7 +201,7 @@ static bool claim(struct fence *fence, struct dead *dead, bool take)
 static void program_failed(struct fence *fence, struct dead *dead)
 {
 	dead->look.failed = true;
-	dead->again = now_ms() + AGAIN_MS;
+	dead->again = clock_ms(CLOCK_MONOTONIC) + AGAIN_MS;
 	if (dead->claimant == fence->settings.self)
 		claim(fence, dead, false);
 }
@@ -293,11 +285,11 @@ static void preempt(struct fence *fence, struct dead *dead, char why[FENCE_WHY])
 	const struct fence_host *host = &dead->host;
 
 	if (!dead->drained_at && disks_refuse(fence->disks, host, why, FENCE_WHY))
-		dead->drained_at = now_ms() +
+		dead->drained_at = clock_ms(CLOCK_MONOTONIC) +
 				   (host->watchdog_ms ? 0 : host->lease_ms / 5);
 	if (!dead->drained_at)
 		return;
-	dead->look.preempted = now_ms() >= dead->drained_at;
+	dead->look.preempted = clock_ms(CLOCK_MONOTONIC) >= dead->drained_at;
 	snprintf(why, FENCE_WHY, "they may still be finishing its last writes");
 }
 
@@ -321,9 +313,9 @@ static bool take_step(struct fence *fence, struct dead *dead)
 	case FENCE_CLAIM:
 		await_program(fence, dead);
 		/* by the time this is chosen, the host may be back */
-		return now_ms() >= dead->again && claim(fence, dead, true);
+		return clock_ms(CLOCK_MONOTONIC) >= dead->again && claim(fence, dead, true);
 	case FENCE_RUN:
-		if (now_ms() >= dead->again)
+		if (clock_ms(CLOCK_MONOTONIC) >= dead->again)
 			run_program(fence, dead);
 		await_program(fence, dead);
 		break;

@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include <systemd/sd-daemon.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "fence/thread.h"
 
@@ -69,17 +70,16 @@ static void close_all(struct fence *fence, const struct held *held)
 
 void evict_look(struct fence *fence)
 {
+	const time_t now = clock_s(CLOCK_MONOTONIC);
 	struct held held = { .lease = fence->lease };
-	struct timespec now;
 	struct inert inert;
 
 	if (fence->closer && waitpid(fence->closer, NULL, WNOHANG))
 		fence->closer = 0;
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	if (fence->closer || !fence->recorded || now.tv_sec < fence->close_at ||
+	if (fence->closer || !fence->recorded || now < fence->close_at ||
 	    roster_read_inert(&inert, &fence->store, false) || !inert.cause ||
 	    store_list(&fence->store, PAXOS_KEYS_VOLUME, false, take_lock, &held) || !held.n)
 		return;
-	fence->close_at = now.tv_sec + AGAIN_S;
+	fence->close_at = now + AGAIN_S;
 	close_all(fence, &held);
 }

@@ -11,20 +11,12 @@
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "fence/program.h"
 
 #define AROUND " \t\""	/* what agents strip from a value */
-
-static uint64_t now_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
-}
 
 /* Is @option called @name? Agents differ in the case, blanks, - and _ that they accept. */
 static bool option_is(const char *option, const char *name)
@@ -201,7 +193,7 @@ int program_start(struct program *program, const char *path, const char *input)
 	fcntl(pipes[0], F_SETFL, O_NONBLOCK);
 	program->output = pipes[0];
 	program->process = syscall(SYS_pidfd_open, program->pid, 0);
-	program->until = now_ms() + PROGRAM_SECONDS * 1000;
+	program->until = clock_ms(CLOCK_MONOTONIC) + PROGRAM_SECONDS * 1000;
 	return 0;
 }
 
@@ -252,7 +244,7 @@ int program_look(struct program *program)
 
 	take_output(program);
 	if (!waitpid(program->pid, &status, WNOHANG)) {
-		if (now_ms() < program->until)
+		if (clock_ms(CLOCK_MONOTONIC) < program->until)
 			return 1;
 		say_warning("FenceCommand did not finish within %d s, and is being killed",
 			    PROGRAM_SECONDS);

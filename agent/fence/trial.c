@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "base/whole_file.h"
 #include "fence/trial.h"
@@ -38,14 +38,7 @@ enum trial_result trial_result(const struct watchdog *watchdog, uint32_t *lasted
 	return strcmp(word, "passed") ? TRIAL_FAILED : TRIAL_PASSED;
 }
 
-/* NTP does not slew this clock. */
-static uint64_t raw_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC_RAW, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
-}
+#define UNSLEWED CLOCK_MONOTONIC_RAW	/* NTP does not slew this clock */
 
 /* Keeps the verdict on disk that holds if the reset comes now. False: it cannot be written. */
 static bool await_reset(const struct watchdog *watchdog, uint64_t fed, int file)
@@ -58,7 +51,7 @@ static bool await_reset(const struct watchdog *watchdog, uint64_t fed, int file)
 
 	do {
 		usleep(STEP_MS * 1000);
-		lasted = raw_ms() - fed;
+		lasted = clock_ms(UNSLEWED) - fed;
 		length = sprintf(line, "%s %10" PRIu32 "\n",
 				 lasted > limit ? "failed" : "passed", lasted);
 		if (lasted + MARGIN_MS >= watchdog->earliest &&
@@ -114,7 +107,7 @@ void trial_run(const char *device, uint32_t lease)
 		say_error("the watchdog %s %s, so paxos-dlm does not rely on it",
 			  watchdog.driver, watchdog.flaw);
 	else
-		starve(&watchdog, raw_ms());
+		starve(&watchdog, clock_ms(UNSLEWED));
 	if (!watchdog_pause(fd))
 		say_warning("the watchdog cannot be stopped, and may still reset this host");
 	watchdog_stop(fd);

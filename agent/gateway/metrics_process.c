@@ -3,18 +3,10 @@
 #include <dirent.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "base/metrics.h"
 #include "metrics.h"
-
-static double seconds_of(clockid_t clock)
-{
-	struct timespec now;
-
-	clock_gettime(clock, &now);
-	return now.tv_sec + now.tv_nsec / 1e9;
-}
 
 static void add_stat(struct metrics_page *page)
 {
@@ -36,7 +28,7 @@ static void add_stat(struct metrics_page *page)
 		   &ticks, &size, &pages) != 3)
 		return;
 	if (!started)
-		started = seconds_of(CLOCK_REALTIME) - seconds_of(CLOCK_BOOTTIME) +
+		started = clock_ns(CLOCK_REALTIME) / 1e9 - clock_ns(CLOCK_BOOTTIME) / 1e9 +
 			  (double)ticks / sysconf(_SC_CLK_TCK);
 	metrics_single(page, "start_time_seconds", "gauge", "When the gateway started.",
 		       started);
@@ -81,7 +73,7 @@ void metrics_fill_process(FILE *out)
 
 	metrics_family(&page, "cpu_seconds_total", "counter",
 		       "CPU time that the gateway has used.");
-	metrics_number(&page, seconds_of(CLOCK_PROCESS_CPUTIME_ID));
+	metrics_number(&page, clock_ns(CLOCK_PROCESS_CPUTIME_ID) / 1e9);
 	add_stat(&page);
 	add_descriptors(&page);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <inttypes.h>
-#include <time.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "refusal.h"
 
@@ -41,12 +41,11 @@ static struct {
 void refusal_explain(enum limit limit, const char *text)
 {
 	const uint64_t count = ++refusals[limit].count;
-	struct timespec now;
+	const time_t now = clock_s(CLOCK_MONOTONIC);
 
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	if (now.tv_sec < refusals[limit].quiet_until)
+	if (now < refusals[limit].quiet_until)
 		return;
-	refusals[limit].quiet_until = now.tv_sec + QUIET_S;
+	refusals[limit].quiet_until = now + QUIET_S;
 	say_warning("refused a client at the limit %s (%" PRIu64 " so far): %s",
 		    limits[limit].name, count, text);
 }

@@ -6,22 +6,14 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/un.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "channel.h"
 #include "gateway/net/tls_files.h"
 
-static uint64_t now_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
-}
-
 void channel_allow(struct channel *channel, uint32_t ms)
 {
-	channel->deadline = now_ms() + ms;
+	channel->deadline = clock_ms(CLOCK_MONOTONIC) + ms;
 }
 
 static int fail(struct channel *channel, const char *why)
@@ -50,7 +42,7 @@ static int fail_tls(struct channel *channel, int code)
 static int wait_for(struct channel *channel, short events)
 {
 	struct pollfd ready = { .fd = channel->fd, .events = events };
-	const uint64_t now = now_ms();
+	const uint64_t now = clock_ms(CLOCK_MONOTONIC);
 
 	if (now >= channel->deadline || !poll(&ready, 1, channel->deadline - now))
 		return fail(channel, "timed out");

@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
+#include "base/clock.h"
 #include "show.h"
 
 #define EVERY_S		2
@@ -12,14 +12,6 @@
 
 static const char *phase;
 static time_t shown;
-
-static time_t now(void)
-{
-	struct timespec time;
-
-	clock_gettime(CLOCK_MONOTONIC, &time);
-	return time.tv_sec;
-}
 
 void show(const char *format, ...)
 {
@@ -34,16 +26,16 @@ void show(const char *format, ...)
 void show_phase(const char *name)
 {
 	phase = name;
-	shown = now();
+	shown = clock_s(CLOCK_MONOTONIC);
 }
 
 void show_progress(uint64_t done, uint64_t total)
 {
-	if (!phase || !total || (done < total && now() < shown + EVERY_S))
+	if (!phase || !total || (done < total && clock_s(CLOCK_MONOTONIC) < shown + EVERY_S))
 		return;
 	show("%s: %" PRIu64 " of %" PRIu64 " (%u%%)", phase, done, total,
 	     (unsigned int)(100.0 * done / total));
-	shown = now();
+	shown = clock_s(CLOCK_MONOTONIC);
 	if (done >= total)
 		phase = NULL;
 }

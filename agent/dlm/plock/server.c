@@ -15,22 +15,14 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "dlm/plock/server.h"
 
 #define AGAIN_MS	200
 #define UNNAMED_S	30	/* how long a request waits for its lockspace */
 #define TRY_AGAIN	1	/* the kernel's FILE_LOCK_DEFERRED */
-
-static time_t now_s(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec;
-}
 
 /* --- Answers ---------------------------------------------------------------- */
 
@@ -385,7 +377,7 @@ static bool read_request(struct plocks *plocks)
 	journal_set(record, JOURNAL_OPEN);
 	if (read(plocks->device, &record->info, sizeof(record->info)) ==
 	    sizeof(record->info)) {
-		plocks->since = now_s();
+		plocks->since = clock_s(CLOCK_MONOTONIC);
 		return true;
 	}
 	journal_set(record, JOURNAL_FREE);
@@ -403,7 +395,7 @@ static bool step(struct plocks *plocks)
 	space = find_space(plocks, record->info.fsid);
 	if (space)
 		return serve(plocks, space, record);
-	if (now_s() < plocks->since + UNNAMED_S)
+	if (clock_s(CLOCK_MONOTONIC) < plocks->since + UNNAMED_S)
 		return false;
 	say_warning("lock request refused: this host is not in lockspace %u",
 		    record->info.fsid);
@@ -530,7 +522,7 @@ static void recover(struct plocks *plocks)
 	/* it was to be read, and there was none */
 	if (!current->info.optype)
 		journal_set(current, JOURNAL_FREE);
-	plocks->since = now_s();
+	plocks->since = clock_s(CLOCK_MONOTONIC);
 }
 
 static void await(struct plocks *plocks)

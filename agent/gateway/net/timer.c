@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <time.h>
+#include "base/clock.h"
 #include "timer.h"
 
 #define AT_A_TIME 256
@@ -11,10 +11,7 @@ static uint64_t armed = UINT64_MAX;
 
 uint64_t timer_now(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * SECOND + now.tv_nsec / 1000;
+	return clock_us(CLOCK_MONOTONIC);
 }
 
 static int timer_order(const struct kv_node *node, const void *due)

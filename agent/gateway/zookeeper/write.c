@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <time.h>
+#include "base/clock.h"
 #include "bulk.h"
 #include "client.h"
 #include "feed.h"
@@ -23,10 +23,7 @@
 
 int64_t write_time(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+	return clock_ms(CLOCK_REALTIME);
 }
 
 bool chain_takes(const struct chain *chain)

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <time.h>
+#include "base/clock.h"
 #include "base/config_lines.h"
 #include "command.h"
 #include "print.h"
@@ -192,10 +192,7 @@ const char *argument(const struct arguments *arguments, const char *name)
 
 uint64_t now_ms(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_BOOTTIME, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
+	return clock_ms(CLOCK_BOOTTIME);
 }
 
 bool parse_number(const char *text, uint64_t least, uint64_t most,

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <sodium.h>
 #include <string.h>
-#include <time.h>
+#include "base/clock.h"
 #include "genkey.h"
 #include "group.h"
 #include "member/derive.h"
@@ -333,12 +333,9 @@ static struct nl_msg *add_request(struct kernel *kernel, const struct config *co
 static struct nl_msg *start_request(struct kernel *kernel, uint32_t group)
 {
 	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_START);
-	struct timespec now;
 
-	clock_gettime(CLOCK_REALTIME, &now);
 	nla_put_u32(request, PAXOS_A_GROUP, group);
-	nla_put_u64(request, PAXOS_A_INCARNATION,
-		    now.tv_sec * 1000ULL + now.tv_nsec / 1000000);
+	nla_put_u64(request, PAXOS_A_INCARNATION, clock_ms(CLOCK_REALTIME));
 	nla_put_u64(request, PAXOS_A_LSN, 0);
 	return request;
 }

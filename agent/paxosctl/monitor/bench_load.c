@@ -3,8 +3,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "bench.h"
 #include "paxosctl/cli/interrupt.h"
 
@@ -31,14 +31,6 @@ struct load {
 	char text[512];
 	struct sender senders[BENCH_PARALLEL_MAX];
 };
-
-static uint64_t now_ns(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000 * NS_PER_MS + now.tv_nsec;
-}
 
 /*
  * Automatic compaction leaves history 5/8 of the free room, so most of that stays the
@@ -106,7 +98,7 @@ static void answered(void *context, const struct paxos_result *result)
 	struct sender *sender = context;
 	struct load *load = sender->load;
 	struct measurement *row = load->row;
-	const uint64_t now = now_ns();
+	const uint64_t now = clock_ns(CLOCK_MONOTONIC);
 
 	sender->found += result->n_pairs;
 	if (result->partial)
@@ -136,7 +128,7 @@ static void send_next(struct sender *sender)
 
 	load->started++;
 	sender->found = 0;
-	sender->sent = now_ns();
+	sender->sent = clock_ns(CLOCK_MONOTONIC);
 	sender->call = submit(load, load->row->puts ? &put : &get, answered, sender);
 }
 
@@ -187,7 +179,7 @@ static void run_load(struct load *load)
 {
 	const bool terminal = isatty(STDERR_FILENO);
 	int width = terminal ? show_progress(load, load->began) : 0;
-	uint64_t now, ticked = now_ns();
+	uint64_t now, ticked = clock_ns(CLOCK_MONOTONIC);
 	unsigned int i;
 
 	load->began = ticked;
@@ -196,7 +188,7 @@ static void run_load(struct load *load)
 		send_next(&load->senders[i]);
 	while (load->row->done < load->started && !load->error && !interrupted) {
 		paxos_client_dispatch(load->bench->store.client, TICK_MS);
-		now = now_ns();
+		now = clock_ns(CLOCK_MONOTONIC);
 		if (now - ticked < TICK_MS * NS_PER_MS)
 			continue;
 		ticked = now;

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
-#include <time.h>
+#include "base/clock.h"
 #include "bundle.h"
 #include "health.h"
 #include "paxosctl/cli/names.h"
@@ -15,14 +15,6 @@ const struct option_spec health_options[] = {
 	{ "bundle", 0, "FILE", "write a support bundle (tar); waits up to 10s" },
 	OPTION_END
 };
-
-static uint64_t now_ns(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000000000ULL + now.tv_nsec;
-}
 
 /* Why the member is not healthy, or NULL. */
 static const char *health_problem(const struct health *health)
@@ -123,10 +115,10 @@ static int measure_netlink(struct kernel *kernel, uint32_t group,
 	int i;
 
 	for (i = 0; i < 3; i++) {
-		began = now_ns();
+		began = clock_ns(CLOCK_MONOTONIC);
 		if (view_get(kernel, group, &health->view))
 			return -1;
-		took = now_ns() - began;
+		took = clock_ns(CLOCK_MONOTONIC) - began;
 		if (!health->netlink.known || took < health->netlink.value)
 			health->netlink = (struct maybe){ true, took };
 	}
@@ -158,10 +150,10 @@ static int examine(struct kernel *kernel, uint32_t group, uint32_t timeout,
 
 	if (measure_netlink(kernel, group, health))
 		return -1;
-	began = now_ns();
+	began = clock_ns(CLOCK_MONOTONIC);
 	refused = propose_in_time(kernel, group, timeout, NULL, 0,
 				  &health->outcome);
-	health->total = now_ns() - began;
+	health->total = clock_ns(CLOCK_MONOTONIC) - began;
 	/* The agent comes first: if writing the no-op has ended it, the kernel then says why. */
 	warnings_get(group, timeout, &warnings);
 	if (refused ? mute(kernel, health) :

@@ -4,8 +4,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "status.h"
 #include "top.h"
 
@@ -20,18 +20,10 @@ const struct option_spec top_options[] = {
 	OPTION_END
 };
 
-static uint64_t now_ns(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000000000ULL + now.tv_nsec;
-}
-
 static int look(struct kernel *kernel, uint32_t group,
 		struct top_sample *sample)
 {
-	sample->at = now_ns();
+	sample->at = clock_ns(CLOCK_MONOTONIC);
 	if (view_get(kernel, group, &sample->view) ||
 	    stats_get(kernel, group, &sample->stats))
 		return -1;
@@ -255,11 +247,11 @@ static int print_looks(struct top *top)
 /* Use the whole terminal, until q is typed. */
 static int show_looks(struct top *top)
 {
-	uint64_t due = now_ns(), now;
+	uint64_t due = clock_ns(CLOCK_MONOTONIC), now;
 	int result = 0, key;
 
 	for (;;) {
-		now = now_ns();
+		now = clock_ns(CLOCK_MONOTONIC);
 		if (now >= due) {
 			top->before = top->now;
 			result = look(top->kernel, top->group, &top->now);
@@ -267,7 +259,7 @@ static int show_looks(struct top *top)
 		}
 		if (result || draw(&top->first, &top->before, &top->now))
 			break;
-		now = now_ns();
+		now = clock_ns(CLOCK_MONOTONIC);
 		timeout(due > now ? (int)((due - now) / 1000000) + 1 : 0);
 		key = getch();
 		if (key == 'q' || key == 'Q' || key == 3)

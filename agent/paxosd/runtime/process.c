@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "runtime/ioprio.h"
 #include "runtime/process.h"
 
@@ -16,10 +16,7 @@ struct process process;
 
 uint64_t agent_now(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000000000ULL + now.tv_nsec;
+	return clock_ns(CLOCK_MONOTONIC);
 }
 
 void agent_fail_as(struct say_about about, const char *format, ...)

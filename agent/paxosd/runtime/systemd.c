@@ -6,8 +6,8 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <systemd/sd-daemon.h>
-#include <time.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "runtime/systemd.h"
 
 void systemd_ready(const struct config *config)
@@ -23,12 +23,8 @@ void systemd_waits(const char *waits)
 
 void systemd_reloading(void)
 {
-	struct timespec now;
-
 	/* This tells systemd which reload is answered. */
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64,
-		   now.tv_sec * (uint64_t)1000000 + now.tv_nsec / 1000);
+	sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64, clock_us(CLOCK_MONOTONIC));
 }
 
 void systemd_stopping(void)

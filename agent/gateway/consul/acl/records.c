@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <sodium.h>
-#include <time.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "gateway/consul/access.h"
 #include "gateway/consul/topic.h"
@@ -28,10 +28,7 @@ static char anonymous_credential[CREDENTIAL_SIZE];
 
 int64_t acl_now(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+	return clock_ms(CLOCK_REALTIME);
 }
 
 bool acl_expired(const struct record *record)

@@ -2,7 +2,7 @@
 #include <gnutls/gnutls.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
+#include "base/clock.h"
 #include "trust.h"
 
 #if CURL_AT_LEAST_VERSION(7, 80, 0)
@@ -29,14 +29,13 @@ static gnutls_certificate_credentials_t authorities(void)
 	static gnutls_certificate_credentials_t all;
 	static struct stat file, directory;
 	bool changed = has_changed(curl->cainfo, &file), found = false;
+	const time_t now = clock_s(CLOCK_BOOTTIME);
 	static time_t read_at;
-	struct timespec now;
 
-	clock_gettime(CLOCK_BOOTTIME, &now);
 	changed |= has_changed(curl->capath, &directory);
-	if (all && !changed && now.tv_sec - read_at < AGE_MOST)
+	if (all && !changed && now - read_at < AGE_MOST)
 		return all;
-	read_at = now.tv_sec;
+	read_at = now;
 	if (all)
 		gnutls_certificate_free_credentials(all);
 	all = NULL;

@@ -15,7 +15,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
+#include "base/clock.h"
 #include "base/say.h"
 #include "runtime/progress.h"
 #include "sync/snapshot/advance.h"
@@ -40,10 +40,7 @@ struct store_head {
 
 uint64_t advance_clock(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return now.tv_sec * US_PER_S + now.tv_nsec / 1000;
+	return clock_us(CLOCK_REALTIME);
 }
 
 uint64_t advance_slot(const struct snapshot_about *about, uint64_t now)

@@ -40,14 +40,14 @@ bool __wrap_auth_ranges_cover(const struct auth_ranges *set, struct bytes key, s
 	return __real_auth_ranges_cover(set, key, end);
 }
 
-static uint64_t clock_us;
+static uint64_t fake_us;
 
 __typeof__(clock_gettime) __wrap_clock_gettime;
 
 int __wrap_clock_gettime(clockid_t clock, struct timespec *now)
 {
 	(void)clock;
-	*now = (struct timespec){ clock_us / 1000000, clock_us % 1000000 * 1000 };
+	*now = (struct timespec){ fake_us / 1000000, fake_us % 1000000 * 1000 };
 	return 0;
 }
 
@@ -321,7 +321,7 @@ static void test_disabled_is_confirmed_while_calls_pass(void **state)
 	(void)state;
 	started(NULL);
 	for (int i = 0; i < 3; i++) {
-		clock_us += AUTH_TRUST_US - 1;
+		fake_us += AUTH_TRUST_US - 1;
 		get("a");
 		heard("a;");
 		answer_read();
@@ -334,11 +334,11 @@ static void test_disabled_is_not_believed_for_long(void **state)
 
 	(void)state;
 	started(NULL);
-	clock_us += AUTH_TRUST_US / 2 + 1;
+	fake_us += AUTH_TRUST_US / 2 + 1;
 	get("a");
 	heard("a;");
 	/* That round has read the state early, and its answer comes late. */
-	clock_us += AUTH_TRUST_US;
+	fake_us += AUTH_TRUST_US;
 	answer_read();
 	change(11, "b");
 	get("a");
