@@ -4,15 +4,14 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <spawn.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
+#include "base/child.h"
 #include "base/say.h"
 #include "kernel.h"
 
@@ -256,15 +255,10 @@ static int drop_host(const char *space, uint8_t id,
 
 static void load_module(void)
 {
-	static char *const command[] = { "modprobe", "-q", "dlm", NULL };
-	static char *const environment[] = {
-		"PATH=/usr/sbin:/usr/bin:/sbin:/bin", NULL
-	};
-	pid_t child;
+	static char *const environment[] = { "PATH=/usr/sbin:/usr/bin:/sbin:/bin", NULL };
+	const struct child_setup setup = { .fds = { 0, 1, 2 }, .environment = environment };
 
-	if (!posix_spawnp(&child, command[0], NULL, NULL, command,
-			  environment))
-		waitpid(child, NULL, 0);
+	child_wait(child_spawn(&setup, (const char *[]){ "modprobe", "-q", "dlm", NULL }));
 	if (access(CONFIG "/dlm", F_OK))
 		mount("configfs", CONFIG, "configfs", 0, NULL);
 }

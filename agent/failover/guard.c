@@ -13,6 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 #include <systemd/sd-daemon.h>
+#include "base/child.h"
 #include "base/say.h"
 #include "base/whole_file.h"
 #include "guard.h"
@@ -42,13 +43,8 @@ static void systemctl_all(const char *verb, const char *option)
 	for (unsigned int i = guarded->n_parts; i--;)
 		if (guarded->parts[i].kind == PART_UNIT)
 			words[n++] = guarded->parts[i].name;
-	if (!fork()) {
-		/* It complains of every unit that has no process. */
-		dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
-		execvp(words[0], (char **)words);
-		_exit(EXIT_FAILURE);
-	}
-	wait(NULL);
+	/* It complains of every unit that has no process. */
+	child_wait(child_spawn(&(struct child_setup){ .fds = { 0, 1, CHILD_NULL } }, words));
 }
 
 /*

@@ -2,32 +2,14 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "base/child.h"
 #include "base/say.h"
 #include "job.h"
 #include "session.h"
 
 #define NOT_RUN	127
-
-static void execute(const struct job *job, const char *const words[], int output)
-{
-	sigset_t none;
-
-	setpgid(0, 0);
-	sigemptyset(&none);
-	signal(SIGPIPE, SIG_DFL);
-	sigprocmask(SIG_SETMASK, &none, NULL);
-	unsetenv("NOTIFY_SOCKET");
-	dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
-	dup2(output, STDOUT_FILENO);
-	dup2(output, STDERR_FILENO);
-	if (!job->script || !setenv(JOB_SCRIPT, job->script, 1))
-		execvp(words[0], (char **)words);
-	dprintf(STDERR_FILENO, "cannot run %s: %m", words[0]);
-	_exit(NOT_RUN);
-}
 
 /* Reads about one pipeful, so that a command that never stops writing still times out. */
 static void collect(struct job *job, int fd)
@@ -88,14 +70,15 @@ static int await(struct job *job, pid_t child, int output)
 static int spawn(struct job *job, const char *const words[])
 {
 	int ends[2] = { -1, -1 }, status = NOT_RUN;
-	const pid_t child = pipe2(ends, O_CLOEXEC) ? -1 : fork();
+	const pid_t child = pipe2(ends, O_CLOEXEC) ? -1 : child_spawn(&(struct child_setup){
+		.flags = CHILD_FORK | CHILD_GROUP | CHILD_UNBLOCKED | CHILD_DEFAULTS,
+		.fds = { CHILD_NULL, ends[1], ends[1] },
+		.variables = { "NOTIFY_SOCKET", job->variable },
+	}, words);
 
-	if (!child)
-		execute(job, words, ends[1]);
 	if (child < 0) {
 		snprintf(job->output, sizeof(job->output), "cannot run %s: %m", words[0]);
 	} else {
-		setpgid(child, child);
 		fcntl(ends[0], F_SETFL, O_NONBLOCK);
 		/* Our write end stays open, or the end of the output would wake us for ever. */
 		session_heed(ends[0]);

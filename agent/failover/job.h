@@ -10,7 +10,6 @@
 
 #define JOB_KILLED	(-1)
 #define JOB_REASON	256
-#define JOB_SCRIPT	"PAXOS_SCRIPT"
 
 /**
  * struct job - the caller sets the first five fields
@@ -18,7 +17,7 @@
  * @cancelled: if not NULL, it is also killed once this returns true
  * @hung: if not NULL, remembers a process that outlives SIGKILL; no other starts meanwhile
  * @logged: log its output
- * @script: if not NULL, it gets this in the variable JOB_SCRIPT, which other users cannot see
+ * @variable: NULL, or NAME=VALUE for its environment, which other users cannot see
  * @output: the end of what it wrote
  * @reason: the last line of that, printable; or how it ended
  */
@@ -27,7 +26,7 @@ struct job {
 	bool (*cancelled)(void);
 	pid_t *hung;
 	bool logged;
-	const char *script;
+	const char *variable;
 
 	char output[4096];
 	char reason[JOB_REASON];

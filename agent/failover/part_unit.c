@@ -133,11 +133,13 @@ const struct part_ops unit_ops = { .start = unit_start, .look = unit_look, .stop
 /* The command and its output may contain a password. Only the journal gets the output. */
 static enum verdict check_look(struct part *part, struct job *job)
 {
+	static char variable[sizeof(part->spec->name) + 16];
 	int status;
 
-	job->script = part->spec->name;
+	snprintf(variable, sizeof(variable), "PAXOS_SCRIPT=%s", part->spec->name);
+	job->variable = variable;
 	status = part->started ?
-		 JOB(job, "/bin/sh", "-c", "eval \"unset " JOB_SCRIPT "; $" JOB_SCRIPT "\"") : 0;
+		 JOB(job, "/bin/sh", "-c", "eval \"unset PAXOS_SCRIPT; $PAXOS_SCRIPT\"") : 0;
 	if (status && strcmp(part->logged, job->reason))
 		say_warning(PLACEMENT_CHECK ": %s", job->reason);
 	strcpy(part->logged, status ? job->reason : "");

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Closes this host's volumes once another cluster has taken over, whoever has opened them. */
 #include <inttypes.h>
-#include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
-#include <unistd.h>
 #include <systemd/sd-daemon.h>
+#include "base/child.h"
 #include "base/clock.h"
 #include "base/say.h"
 #include "fence/thread.h"
@@ -47,25 +45,19 @@ static int take_lock(void *context, const struct store_pair *pair)
 static void close_all(struct fence *fence, const struct held *held)
 {
 	const char *words[WORDS + VOLUMES_MAX + 1] = {
-		"sh", "-c", sd_booted() > 0 ? WITH_SYSTEMD : EACH(CLOSE), "sh",
+		"/bin/sh", "-c", sd_booted() > 0 ? WITH_SYSTEMD : EACH(CLOSE), "sh",
 	};
-	posix_spawnattr_t attributes;
-	sigset_t none;
-	int error;
+	const struct child_setup setup = { .flags = CHILD_UNBLOCKED, .fds = { 0, 1, 2 } };
 
 	for (unsigned int i = 0; i < held->n; i++) {
 		say_warning("another cluster has taken over: closing the volume %s", held->names[i]);
 		words[WORDS + i] = held->names[i];
 	}
-	sigemptyset(&none);
-	posix_spawnattr_init(&attributes);
-	posix_spawnattr_setsigmask(&attributes, &none);
-	posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-	error = posix_spawn(&fence->closer, "/bin/sh", NULL, &attributes, (char *const *)words,
-			    environ);
-	posix_spawnattr_destroy(&attributes);
-	if (error)
-		say_error("cannot run /bin/sh: %s", strerror(error));
+	fence->closer = child_spawn(&setup, words);
+	if (fence->closer < 0) {
+		say_error("cannot run /bin/sh: %m");
+		fence->closer = 0;
+	}
 }
 
 void evict_look(struct fence *fence)

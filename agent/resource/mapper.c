@@ -3,38 +3,17 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <inttypes.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/sysmacros.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "base/child.h"
 #include "lib/module_missing.h"
 #include "mapper.h"
 
 #define UUID_PREFIX	"PAXOS-"
-#define NOT_RUN		127
-
-/* A signal between its ioctls would leave a device without a table. */
-static void execute(const char *const words[], int output)
-{
-	char path[64];
-	sigset_t all;
-
-	sigfillset(&all);
-	sigprocmask(SIG_BLOCK, &all, NULL);
-	dup2(output, STDOUT_FILENO);
-	dup2(output, STDERR_FILENO);
-	setenv("LC_ALL", "C", 1);
-	execvp(words[0], (char **)words);
-	/* cron and su leave it out of PATH */
-	snprintf(path, sizeof(path), "/sbin/%s", words[0]);
-	execv(path, (char **)words);
-	dprintf(STDERR_FILENO, "cannot run %s: %s: is it installed?", words[0],
-		strerror(errno));
-	_exit(NOT_RUN);
-}
 
 /* Keep the start of what comes until the end of @fd, without trailing newlines. */
 static void collect(int fd, char output[MAPPER_TEXT])
@@ -72,21 +51,19 @@ int mapper_parse_error(const char *output)
 /* After a failure, @output is the first line: later ones only repeat that it failed. */
 static int run(const char *const words[], char output[MAPPER_TEXT])
 {
-	int ends[2] = { -1, -1 }, status = -1;
-	pid_t child;
+	int ends[2] = { -1, -1 }, status;
+	/* A signal between its ioctls would leave a device without a table. */
+	const pid_t child = pipe2(ends, O_CLOEXEC) ? -1 : child_spawn(&(struct child_setup){
+		.flags = CHILD_FORK | CHILD_BLOCKED | CHILD_SBIN,
+		.fds = { 0, ends[1], ends[1] }, .variables = { "LC_ALL=C" },
+	}, words);
 
-	child = pipe2(ends, O_CLOEXEC) ? -1 : fork();
-	if (!child)
-		execute(words, ends[1]);
 	if (child < 0)
-		snprintf(output, MAPPER_TEXT, "cannot run %s: %s", words[0],
-			 strerror(errno));
+		snprintf(output, MAPPER_TEXT, "cannot run %s: %m", words[0]);
 	close(ends[1]);
-	if (child > 0) {
+	if (child > 0)
 		collect(ends[0], output);
-		while (waitpid(child, &status, 0) < 0 && errno == EINTR)
-			;
-	}
+	status = child_wait(child);
 	close(ends[0]);
 	if (!status)
 		return 0;

@@ -2,13 +2,12 @@
 #include <err.h>
 #include <errno.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 #include <linux/paxos_keys.h>
+#include "base/child.h"
 #include "base/config_lines.h"
 #include "base/daemon.h"
 #include "migrate/show.h"
@@ -19,18 +18,12 @@
 /* Run a program that prints why it fails, and exit if it does. */
 static void run(const char *const *words)
 {
-	posix_spawn_file_actions_t actions;
 	int status;
-	pid_t pid;
 
 	/* If our parent has left it ignored, the exit status is lost. */
 	signal(SIGCHLD, SIG_DFL);
-	posix_spawn_file_actions_init(&actions);
-	posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO);
-	errno = posix_spawnp(&pid, words[0], &actions, NULL, (char *const *)words,
-			     environ);
-	posix_spawn_file_actions_destroy(&actions);
-	if (errno || waitpid(pid, &status, 0) < 0)
+	status = child_wait(child_spawn(&(struct child_setup){ .fds = { 0, 2, 2 } }, words));
+	if (status < 0)
 		err(EXIT_FAILURE, "cannot run %s", words[0]);
 	if (status)
 		exit(EXIT_FAILURE);

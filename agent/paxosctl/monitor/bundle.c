@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+#include "base/child.h"
 #include "bundle.h"
 #include "paxosctl/backup/destination.h"
 #include "paxosctl/cli/print.h"
@@ -79,27 +80,23 @@ struct job {
 
 static int job_start(struct job *job, const struct part *part, const char *group)
 {
-	const char *argv[] = { "sh", "-c", prelude, "sh", group, part->script, NULL };
+	const char *argv[] = { "/bin/sh", "-c", prelude, "sh", group, part->script, NULL };
 
 	job->output = memfd_create("output", MFD_CLOEXEC);
 	job->errors = memfd_create("errors", MFD_CLOEXEC);
 	if (job->output < 0 || job->errors < 0)
 		return -1;
-	job->pid = fork();
+	job->pid = !part->script ? fork() : child_spawn(&(struct child_setup){
+		.flags = CHILD_FORK | CHILD_GROUP, .fds = { CHILD_NULL, job->output, job->errors },
+	}, argv);
 	if (job->pid < 0)
 		dprintf(job->errors, "cannot start: %s\n", strerror(errno));
 	if (job->pid)
 		return 0;
 	setpgid(0, 0);
-	dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
 	dup2(job->output, STDOUT_FILENO);
 	dup2(job->errors, STDERR_FILENO);
-	if (part->script) {
-		execv("/bin/sh", (char **)argv);
-		complain("/bin/sh: %s", strerror(errno));
-	} else {
-		bundle_print_configs();
-	}
+	bundle_print_configs();
 	_exit(0);
 }
 
