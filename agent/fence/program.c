@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "base/child.h"
 #include "base/clock.h"
 #include "base/say.h"
 #include "fence/program.h"
@@ -144,32 +144,6 @@ static int input_file(const char *input)
 	return -EIO;
 }
 
-static int spawn(pid_t *pid, const char *path, int input, int output)
-{
-	char *const argv[] = { (char *)path, NULL };
-	posix_spawn_file_actions_t actions;
-	posix_spawnattr_t attributes;
-	sigset_t none, all;
-	int error;
-
-	sigemptyset(&none);
-	sigfillset(&all);
-	posix_spawn_file_actions_init(&actions);
-	posix_spawn_file_actions_adddup2(&actions, input, 0);
-	posix_spawn_file_actions_adddup2(&actions, output, 1);
-	posix_spawn_file_actions_adddup2(&actions, output, 2);
-	posix_spawnattr_init(&attributes);
-	posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP |
-				 POSIX_SPAWN_SETSIGMASK |
-				 POSIX_SPAWN_SETSIGDEF);
-	posix_spawnattr_setsigmask(&attributes, &none);
-	posix_spawnattr_setsigdefault(&attributes, &all);
-	error = posix_spawn(pid, path, &actions, &attributes, argv, environ);
-	posix_spawnattr_destroy(&attributes);
-	posix_spawn_file_actions_destroy(&actions);
-	return -error;
-}
-
 int program_start(struct program *program, const char *path, const char *input)
 {
 	int options = input_file(input), pipes[2], error;
@@ -182,10 +156,14 @@ int program_start(struct program *program, const char *path, const char *input)
 		close(options);
 		return error;
 	}
-	error = spawn(&program->pid, path, options, pipes[1]);
+	program->pid = child_spawn(&(struct child_setup){
+		.flags = CHILD_GROUP | CHILD_UNBLOCKED | CHILD_DEFAULTS,
+		.fds = { options, pipes[1], pipes[1] },
+	}, (const char *[]){ path, NULL });
+	error = -errno;
 	close(options);
 	close(pipes[1]);
-	if (error) {
+	if (program->pid < 0) {
 		program->pid = 0;
 		close(pipes[0]);
 		return error;

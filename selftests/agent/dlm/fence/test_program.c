@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /* How a FenceCommand is called. */
 
+#include <errno.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "base/child.h"
 #include "fence/program.h"
 
 static const struct fence_host three = { .id = 3, .life = 1, .name = "three" };
@@ -111,6 +117,58 @@ static void one_that_does_not_end_is_killed(void **state)
 	assert_int_equal(program.pid, 0);
 }
 
+static void an_empty_file_confirms_nothing(void **state)
+{
+	const int fd = memfd_create("agent", 0);
+	struct program program;
+	char path[32];
+
+	(void)state;
+	snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+	assert_int_equal(program_start(&program, path, ""), -ENOEXEC);
+	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
+	close(fd);
+}
+
+/* Run @script while SIGUSR1 is blocked and SIGUSR2 is ignored. Returns its wait status. */
+static int ending(unsigned int flags, const char *script)
+{
+	const struct child_setup setup = {
+		.flags = flags, .fds = { CHILD_NULL, 1, 2 }, .variables = { "GONE", "NEW=new" },
+	};
+	sigset_t blocked, after;
+	int status;
+
+	sigemptyset(&blocked);
+	sigaddset(&blocked, SIGUSR1);
+	sigprocmask(SIG_SETMASK, &blocked, NULL);
+	signal(SIGUSR2, SIG_IGN);
+	status = child_wait(child_spawn(&setup, (const char *[]){ "bash", "-c", script, NULL }));
+	sigprocmask(SIG_UNBLOCK, &blocked, &after);
+	assert_true(sigismember(&after, SIGUSR1) && !sigismember(&after, SIGTERM));
+	assert_true(signal(SIGUSR2, SIG_DFL) == SIG_IGN);
+	return status;
+}
+
+static void a_child_inherits_what_is_not_changed(void **state)
+{
+	static const char leads[] = "read -r _ _ _ _ group _ </proc/$$/stat; [ $group = $$ ]";
+
+	(void)state;
+	for (unsigned int how = 0; how <= CHILD_FORK; how += CHILD_FORK) {
+		assert_int_equal(ending(how, "kill -USR1 $$; kill -USR2 $$; kill -ALRM $$"), SIGALRM);
+		assert_int_equal(ending(how | CHILD_UNBLOCKED, "kill -USR2 $$; kill -USR1 $$"), SIGUSR1);
+		assert_int_equal(ending(how | CHILD_DEFAULTS, "kill -USR1 $$; kill -USR2 $$"), SIGUSR2);
+		assert_int_equal(ending(how | CHILD_BLOCKED, "kill -ALRM $$"), 0);
+		assert_int_equal(ending(how | CHILD_GROUP, leads), 0);
+		assert_int_not_equal(ending(how, leads), 0);
+		assert_int_equal(ending(how, "[ /dev/stdin -ef /dev/null ]"), 0);
+	}
+	setenv("GONE", "1", 1);
+	assert_int_equal(ending(CHILD_FORK, "[ \"$GONE$NEW\" = new ]"), 0);
+	assert_true(getenv("GONE") && !getenv("NEW"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -119,6 +177,8 @@ int main(void)
 		cmocka_unit_test(options_that_leave_the_host_running_are_refused),
 		cmocka_unit_test(a_program_confirms_by_its_status),
 		cmocka_unit_test(one_that_does_not_end_is_killed),
+		cmocka_unit_test(an_empty_file_confirms_nothing),
+		cmocka_unit_test(a_child_inherits_what_is_not_changed),
 	};
 
 	return cmocka_run_group_tests_name("program", tests, NULL, NULL);
