@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Requests that are answered once their member has caught up, as in kmod/kv/replica/barrier.c. */
+/* Requests that are answered once their member has caught up, as in kmod/kv/netlink/wait.c. */
 #include "fake.h"
 
 static int waiter_add(const struct request *request)
