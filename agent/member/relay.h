@@ -15,6 +15,7 @@
  */
 
 #include <endian.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <string.h>
 #include <linux/types.h>
@@ -30,19 +31,12 @@ enum relay_command {
 	RELAY_TRANSFER,		/* @member takes the lead */
 	RELAY_RENEW,		/* like RELAY_MEMBER, with a new generation */
 	/*
-	 * Any member answers this: outcome is the leader's id, or 0; text is its
-	 * address; epoch is the feature level; slot is the set of members whose next
-	 * generation is to vote; elapsed is the set of voters, or 0 before version 1.6.
+	 * Any member answers this, with the leader's address in text.
 	 * After 1.6, if @member is set, error is EADDRINUSE if that has the request's address.
 	 * Without an address, it is ENOENT if that is no member or has a later @generation.
 	 */
 	RELAY_LEADER,
-	/*
-	 * From 1.6, any agent answers this: outcome is its enum founding_stage; slot is the
-	 * founding voters; epoch is their q1 << 8 | q2; elapsed is the commit of its log << 1,
-	 * plus 1 if its member runs.
-	 */
-	RELAY_STATE,
+	RELAY_STATE,		/* any agent says how far its founding has got */
 };
 
 /**
@@ -103,19 +97,38 @@ enum relay_status {
  * struct relay_answer - what became of it
  * @status: enum relay_status
  * @outcome, @slot, @elapsed, @epoch: as PAXOS_CMD_RECONFIGURE answers; 0: absent
+ * @leader: of RELAY_LEADER: its id, or 0
+ * @level: of RELAY_LEADER: the feature level
+ * @heirs: of RELAY_LEADER: set of the members whose next generation is to vote
+ * @voters: of RELAY_LEADER: set, by 1 << (id - 1)
+ * @stage: of RELAY_STATE: enum founding_stage
+ * @quorums: of RELAY_STATE: the founders' q1 << 8 | q2
+ * @founders: of RELAY_STATE: set of the founding voters
+ * @rank: of RELAY_STATE: the commit of its log << 1, plus 1 if its member runs
  * @error: errno with which the kernel refused, or 0
  * @text: why it was refused, or not sent
  */
 struct relay_answer {
 	__u8 status;
-	__u8 outcome;
+	union {
+		__u8 outcome, leader, stage;
+	};
 	__le16 error;
-	__le32 epoch;
-	__le64 slot;
-	__le64 elapsed;
+	union {
+		__le32 epoch, level, quorums;
+	};
+	union {
+		__le64 slot, heirs, founders;
+	};
+	union {
+		__le64 elapsed, voters, rank;
+	};
 	char text[256];
 };
-_Static_assert(sizeof(struct relay_answer) == 280, "on the wire");
+_Static_assert(sizeof(struct relay_answer) == 280 && offsetof(struct relay_answer, stage) == 1 &&
+	       offsetof(struct relay_answer, quorums) == 4 &&
+	       offsetof(struct relay_answer, founders) == 8 &&
+	       offsetof(struct relay_answer, rank) == 16, "on the wire");
 
 /* control_ask.c: have the agent of @group pass @request on. */
 void control_relay(uint32_t group, const struct relay_request *request,

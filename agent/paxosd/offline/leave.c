@@ -118,7 +118,7 @@ static int leave_withdraw(struct group_state *state, uint8_t self, bool has_log)
 		found = claim_find_leader(state, 0, &leader);
 		/* A leader of version 1.6 names only its voters. */
 		if (found && (leader.error ||
-			      (members_lost_self(state) && !(le64toh(leader.elapsed) >> (self - 1) & 1))))
+			      (members_lost_self(state) && !(le64toh(leader.voters) >> (self - 1) & 1))))
 			return 0;
 		if (!has_log && !leave_is_member(state)) {
 			say_notice("this host has no log, so it removes no member. If paxosctl member list on another host still shows this one, remove it there");

@@ -94,10 +94,10 @@ void founding_answer(struct relay_answer *answer)
 
 	*answer = (struct relay_answer){
 		.status = RELAY_ANSWERED,
-		.outcome = started ? FOUNDING_STARTED : own,
-		.epoch = founding_quorums(&first),
-		.slot = htole64(first.voters),
-		.elapsed = htole64(founding_commit() << 1 | !process.standby),
+		.stage = started ? FOUNDING_STARTED : own,
+		.quorums = founding_quorums(&first),
+		.founders = htole64(first.voters),
+		.rank = htole64(founding_commit() << 1 | !process.standby),
 	};
 }
 
@@ -112,15 +112,15 @@ static enum founding_stage founding_ask(const struct config_member *member,
 	*rank = 0;
 	if (!claim_ask_state(member, &answer, survey->reason, sizeof(survey->reason)))
 		return FOUNDING_UNKNOWN;
-	*rank = le64toh(answer.elapsed);
-	same = le64toh(answer.slot) == first.voters && answer.epoch == founding_quorums(&first);
-	if (answer.outcome >= FOUNDING_STARTED)
-		return same && answer.outcome == FOUNDING_STARTED ? FOUNDING_STARTED : FOUNDING_PAST;
-	if (same && answer.outcome)
-		return answer.outcome;
+	*rank = le64toh(answer.rank);
+	same = le64toh(answer.founders) == first.voters && answer.quorums == founding_quorums(&first);
+	if (answer.stage >= FOUNDING_STARTED)
+		return same && answer.stage == FOUNDING_STARTED ? FOUNDING_STARTED : FOUNDING_PAST;
+	if (same && answer.stage)
+		return answer.stage;
 	snprintf(survey->reason, sizeof(survey->reason), "member %u: %s", member->id,
-		 answer.outcome ? "its file has other voters or quorums" :
-				  "it needs paxosd setup, or cannot resolve a name");
+		 answer.stage ? "its file has other voters or quorums" :
+				"it needs paxosd setup, or cannot resolve a name");
 	return FOUNDING_UNKNOWN;
 }
 
