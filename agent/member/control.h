@@ -347,58 +347,21 @@ struct control_reload {
 	char text[2048];
 };
 
-/*
- * Have the agent with process id @pid reload its file. Returns 0; -ENOENT if it takes no such
- * requests; or -1 with a sentence in @error.
+/**
+ * control_ask - ask the agent of @group; not from that agent's own heart thread
+ * @what: CONTROL_DETECTOR or another request
+ * @ms: how long to wait
+ * @answer: the struct that answers @what, of @size bytes; undefined after an error
+ * @error: has @room bytes, which may be 0
+ *
+ * Returns 0, or a negative errno with a sentence in @error: -ECONNREFUSED if no agent
+ * listens, -ETIMEDOUT if it is silent. So do the other control_ask functions.
  */
+int control_ask(uint32_t group, uint32_t what, unsigned int ms, void *answer, size_t size,
+		char *error, size_t room);
+
+/* Have the agent with process id @pid reload its file. */
 int control_ask_reload(uint32_t pid, struct control_reload *answer, char *error, size_t size);
-
-/*
- * Ask the agent of @group. Returns 0, or -1 with a sentence in @error. Waits
- * for a few seconds at most. The heart thread of that same agent must not call
- * it.
- */
-int control_ask(uint32_t group, struct control_detector *answer, char *error,
-		size_t size);
-
-/* The same about the group's keys. */
-int control_ask_group_keys(uint32_t group, struct control_group_keys *answer,
-			   char *error, size_t size);
-
-/* The same about the members' RAM. */
-int control_ask_ram(uint32_t group, struct control_ram *answer, char *error,
-		    size_t size);
-
-/* Have the others reload the state that is disputed from this member. */
-int control_ask_trust(uint32_t group, struct control_trust *answer, char *error,
-		      size_t size);
-
-/* Ask about snapshots; @take: have one taken, too. */
-int control_ask_snapshot(uint32_t group, bool take,
-			 struct control_snapshot *answer, char *error,
-			 size_t size);
-
-/*
- * Ask for the agent's warnings. Returns 0; -ETIMEDOUT if it has not answered
- * within @ms; -ENOENT if there is no agent, or none that knows the request.
- */
-int control_ask_warnings(uint32_t group, unsigned int ms,
-			 struct control_warnings *answer);
-
-/* The same for its judgement. A host that is not a member has none. */
-int control_ask_health(uint32_t group, unsigned int ms, struct control_health *answer);
-
-/* The same for its long work. After an error, answer->n is 0. */
-int control_ask_progress(uint32_t group, unsigned int ms,
-			 struct control_progress *answer);
-
-/* The same for damaged files. */
-int control_ask_damage(uint32_t group, unsigned int ms, struct control_damage *answer);
-
-/* The same for the member's state. */
-int control_ask_lifecycle(uint32_t group, unsigned int ms, struct control_lifecycle *answer);
-/* The same for Encryption. */
-int control_ask_encryption(uint32_t group, unsigned int ms, struct control_encryption *answer);
 
 /* Has its work on snapshot files got on since the last call? @mark begins as 0. */
 bool control_has_moved(uint32_t group, uint64_t *mark);

@@ -16,6 +16,7 @@
 #define MOVED_MS 100	/* for an answer that is asked for again soon */
 #define RELOAD_MS 30000	/* the agent may have to look up hosts and users */
 
+/* Returns the socket, or an error as control_ask() does. */
 static int connect_within(uint32_t group, const char *what, unsigned int ms,
 			  char *error, size_t room)
 {
@@ -28,6 +29,7 @@ static int connect_within(uint32_t group, const char *what, unsigned int ms,
 	struct ucred peer;
 	socklen_t length = sizeof(peer);
 	int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
+	int result = -EPERM;
 
 	/* connect() needs timeouts, too: a stopped agent does not accept. */
 	if (fd < 0 ||
@@ -37,6 +39,7 @@ static int connect_within(uint32_t group, const char *what, unsigned int ms,
 		       sizeof(patience)) ||
 	    connect(fd, (struct sockaddr *)&address, size) ||
 	    getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &length)) {
+		result = errno == EAGAIN ? -ETIMEDOUT : -errno;
 		if (errno == ECONNREFUSED && !strcmp(what, CONTROL_DLM))
 			wrong(error, room,
 			      "no paxos-dlm uses group %u on this host: systemctl start paxos-dlm",
@@ -61,7 +64,7 @@ static int connect_within(uint32_t group, const char *what, unsigned int ms,
 	}
 	if (fd >= 0)
 		close(fd);
-	return -1;
+	return result;
 }
 
 static int connect_agent(uint32_t group, const char *what, char *error,
@@ -72,182 +75,101 @@ static int connect_agent(uint32_t group, const char *what, char *error,
 
 static int no_answer(char *error, size_t size, ssize_t n)
 {
-	return wrong(error, size, "the agent does not answer: %s",
-		     errno == EAGAIN ? "is it stopped?" :
-		     n > 0 ? "it runs a different version" : "it hung up");
+	const bool late = n < 0 && errno == EAGAIN;
+
+	wrong(error, size, "the agent does not answer: %s",
+	      late ? "is it stopped?" : n > 0 ? "it runs a different version" : "it hung up");
+	return late ? -ETIMEDOUT : -EPROTO;
 }
 
-/* *n: what recv() returned. -1: the agent cannot be reached, as *error says. */
-static int exchange(uint32_t group, uint32_t what, void *answer, size_t room,
-		    ssize_t *n, char *error, size_t size)
+#define END_TEXT(text) ((text)[sizeof(text) - 1] = '\0')
+
+static bool check_warnings(struct control_warning *warnings, uint32_t n, uint32_t most)
 {
-	const struct control_request request = {
-		.version = CONTROL_VERSION,
-		.what = what,
-	};
-	const int fd = connect_agent(group, CONTROL_AGENT, error, size);
+	for (uint32_t i = 0; i < n && n <= most; i++) {
+		END_TEXT(warnings[i].kind);
+		END_TEXT(warnings[i].text);
+	}
+	return n <= most;
+}
+
+static bool check_progress(struct control_progress *progress)
+{
+	if (progress->n > CONTROL_WORKS_MAX)
+		return false;
+	for (uint32_t i = 0; i < progress->n; i++) {
+		END_TEXT(progress->works[i].name);
+		END_TEXT(progress->works[i].unit);
+		END_TEXT(progress->works[i].text);
+	}
+	return true;
+}
+
+/* Are the counts in @answer within bounds? It also terminates the strings. */
+static bool check_answer(uint32_t what, void *answer)
+{
+	struct control_lifecycle *lifecycle = answer;
+	struct control_warnings *warnings = answer;
+	struct control_health *health = answer;
+
+	switch (what) {
+	case CONTROL_DETECTOR:
+		return ((struct control_detector *)answer)->n <= PAXOS_NL_MEMBERS_MAX;
+	case CONTROL_GROUP_KEYS:
+		return ((struct control_group_keys *)answer)->n <= PAXOS_NL_MEMBERS_MAX;
+	case CONTROL_RAM:
+		return ((struct control_ram *)answer)->n <= PAXOS_NL_MEMBERS_MAX;
+	case CONTROL_PROGRESS:
+		return check_progress(answer);
+	case CONTROL_WARNINGS:
+		return check_warnings(warnings->warnings, warnings->n, CONTROL_WARNINGS_MAX);
+	case CONTROL_HEALTH:
+		return health->n_members <= PAXOS_NL_MEMBERS_MAX &&
+		       health->n_faults <= health->n_causes &&
+		       check_warnings(health->causes, health->n_causes, CONTROL_CAUSES_MAX);
+	case CONTROL_LIFECYCLE:
+		END_TEXT(lifecycle->state);
+		END_TEXT(lifecycle->text);
+	}
+	return true;
+}
+
+int control_ask(uint32_t group, uint32_t what, unsigned int ms, void *answer, size_t size,
+		char *error, size_t room)
+{
+	const struct control_request request = { .version = CONTROL_VERSION, .what = what };
+	const int fd = connect_within(group, CONTROL_AGENT, ms, error, room);
+	const size_t head = offsetof(struct control_detector, peers);
+	ssize_t n = -1;
 
 	if (fd < 0)
-		return -1;
-	*n = -1;
-	errno = 0;
-	if (send(fd, &request, sizeof(request), MSG_NOSIGNAL) ==
-	    sizeof(request))
-		*n = recv(fd, answer, room, 0);
+		return fd;
+	if (send(fd, &request, sizeof(request), MSG_NOSIGNAL) > 0)
+		n = recv(fd, answer, size, 0);
 	close(fd);
-	return 0;
-}
-
-int control_ask(uint32_t group, struct control_detector *answer, char *error,
-		size_t size)
-{
-	const size_t head = offsetof(struct control_detector, peers);
-	ssize_t n;
-
-	if (exchange(group, CONTROL_DETECTOR, answer, sizeof(*answer), &n,
-		     error, size))
-		return -1;
-	if (n < 0 || (size_t)n < head ||
-	    answer->version != CONTROL_VERSION ||
-	    answer->n > PAXOS_NL_MEMBERS_MAX ||
-	    (size_t)n != head + answer->n * sizeof(answer->peers[0]))
-		return no_answer(error, size, n);
-	return 0;
-}
-
-int control_ask_group_keys(uint32_t group, struct control_group_keys *answer,
-			   char *error, size_t size)
-{
-	ssize_t n;
-
-	if (exchange(group, CONTROL_GROUP_KEYS, answer, sizeof(*answer), &n,
-		     error, size))
-		return -1;
-	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION ||
-	    answer->n > PAXOS_NL_MEMBERS_MAX)
-		return no_answer(error, size, n);
-	return 0;
-}
-
-int control_ask_ram(uint32_t group, struct control_ram *answer, char *error,
-		    size_t size)
-{
-	ssize_t n;
-
-	if (exchange(group, CONTROL_RAM, answer, sizeof(*answer), &n, error, size))
-		return -1;
-	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION ||
-	    answer->n > PAXOS_NL_MEMBERS_MAX)
-		return no_answer(error, size, n);
+	/* Only this answer leaves out the unused part of its array. */
+	if (what == CONTROL_DETECTOR && n >= (ssize_t)head)
+		size = head + ((struct control_detector *)answer)->n * sizeof(struct control_peer);
+	/* Every answer begins with its version. */
+	if (n != (ssize_t)size || *(uint32_t *)answer != CONTROL_VERSION ||
+	    !check_answer(what, answer))
+		return no_answer(error, room, n);
 	return 0;
 }
 
 int control_ask_reload(uint32_t pid, struct control_reload *answer, char *error, size_t size)
 {
+	const int fd = connect_within(pid, CONTROL_RELOAD, RELOAD_MS, error, size);
 	ssize_t n;
-	int fd;
 
-	errno = 0;
-	fd = connect_within(pid, CONTROL_RELOAD, RELOAD_MS, error, size);
 	if (fd < 0)
-		return errno == ECONNREFUSED ? -ENOENT : -1;
+		return fd;
 	n = recv(fd, answer, sizeof(*answer), 0);
 	close(fd);
 	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION)
 		return no_answer(error, size, n);
-	answer->text[sizeof(answer->text) - 1] = '\0';
+	END_TEXT(answer->text);
 	return 0;
-}
-
-int control_ask_trust(uint32_t group, struct control_trust *answer, char *error,
-		      size_t size)
-{
-	ssize_t n;
-
-	if (exchange(group, CONTROL_TRUST, answer, sizeof(*answer), &n, error, size))
-		return -1;
-	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION)
-		return no_answer(error, size, n);
-	return 0;
-}
-
-int control_ask_snapshot(uint32_t group, bool take,
-			 struct control_snapshot *answer, char *error,
-			 size_t size)
-{
-	ssize_t n;
-
-	if (exchange(group, take ? CONTROL_SNAPSHOT_TAKE : CONTROL_SNAPSHOT,
-		     answer, sizeof(*answer), &n, error, size))
-		return -1;
-	if (n != sizeof(*answer) || answer->version != CONTROL_VERSION)
-		return no_answer(error, size, n);
-	return 0;
-}
-
-/* 0: @size bytes have arrived; or -ETIMEDOUT, or -ENOENT. */
-static int ask_within(uint32_t group, uint32_t what, unsigned int ms,
-		      void *answer, size_t size)
-{
-	const struct control_request request = {
-		.version = CONTROL_VERSION,
-		.what = what,
-	};
-	char error[128];
-	ssize_t n = -1;
-	bool late;
-	int fd;
-
-	errno = 0;
-	fd = connect_within(group, CONTROL_AGENT, ms, error, sizeof(error));
-	if (fd >= 0 && send(fd, &request, sizeof(request), MSG_NOSIGNAL) > 0)
-		n = recv(fd, answer, size, 0);
-	late = n < 0 && errno == EAGAIN;
-	if (fd >= 0)
-		close(fd);
-	if (n != (ssize_t)size)
-		return late ? -ETIMEDOUT : -ENOENT;
-	return 0;
-}
-
-int control_ask_progress(uint32_t group, unsigned int ms,
-			 struct control_progress *answer)
-{
-	int error = ask_within(group, CONTROL_PROGRESS, ms, answer, sizeof(*answer));
-	struct control_work *work;
-
-	if (!error &&
-	    (answer->version != CONTROL_VERSION || answer->n > CONTROL_WORKS_MAX))
-		error = -ENOENT;
-	if (error)
-		answer->n = 0;
-	for (work = answer->works; work < answer->works + answer->n; work++) {
-		work->name[sizeof(work->name) - 1] = '\0';
-		work->unit[sizeof(work->unit) - 1] = '\0';
-		work->text[sizeof(work->text) - 1] = '\0';
-	}
-	return error;
-}
-
-int control_ask_damage(uint32_t group, unsigned int ms, struct control_damage *answer)
-{
-	return ask_within(group, CONTROL_DAMAGE, ms, answer, sizeof(*answer)) ?:
-	       answer->version == CONTROL_VERSION ? 0 : -ENOENT;
-}
-
-int control_ask_lifecycle(uint32_t group, unsigned int ms, struct control_lifecycle *answer)
-{
-	const int error = ask_within(group, CONTROL_LIFECYCLE, ms, answer, sizeof(*answer));
-
-	answer->state[sizeof(answer->state) - 1] = '\0';
-	answer->text[sizeof(answer->text) - 1] = '\0';
-	return error ?: answer->version == CONTROL_VERSION ? 0 : -ENOENT;
-}
-
-int control_ask_encryption(uint32_t group, unsigned int ms, struct control_encryption *answer)
-{
-	return ask_within(group, CONTROL_ENCRYPTION, ms, answer, sizeof(*answer)) ?:
-	       answer->version == CONTROL_VERSION ? 0 : -ENOENT;
 }
 
 bool control_has_moved(uint32_t group, uint64_t *mark)
@@ -256,47 +178,12 @@ bool control_has_moved(uint32_t group, uint64_t *mark)
 	struct control_progress answer;
 	uint32_t i;
 
-	if (control_ask_progress(group, MOVED_MS, &answer))
+	if (control_ask(group, CONTROL_PROGRESS, MOVED_MS, &answer, sizeof(answer), NULL, 0))
 		return false;
 	for (*mark = 0, i = 0; i < answer.n; i++)
 		if (!strcmp(answer.works[i].unit, "bytes"))
 			*mark += answer.works[i].done;
 	return *mark != before;
-}
-
-static void end_texts(struct control_warning *warning, unsigned int n)
-{
-	for (; n; n--, warning++) {
-		warning->kind[sizeof(warning->kind) - 1] = '\0';
-		warning->text[sizeof(warning->text) - 1] = '\0';
-	}
-}
-
-int control_ask_health(uint32_t group, unsigned int ms, struct control_health *answer)
-{
-	const int error = ask_within(group, CONTROL_HEALTH, ms, answer, sizeof(*answer));
-
-	if (error)
-		return error;
-	if (answer->version != CONTROL_VERSION || answer->n_members > PAXOS_NL_MEMBERS_MAX ||
-	    answer->n_causes > CONTROL_CAUSES_MAX || answer->n_faults > answer->n_causes)
-		return -ENOENT;
-	end_texts(answer->causes, answer->n_causes);
-	return 0;
-}
-
-int control_ask_warnings(uint32_t group, unsigned int ms,
-			 struct control_warnings *answer)
-{
-	const int error = ask_within(group, CONTROL_WARNINGS, ms, answer,
-				     sizeof(*answer));
-
-	if (error)
-		return error;
-	if (answer->version != CONTROL_VERSION || answer->n > CONTROL_WARNINGS_MAX)
-		return -ENOENT;
-	end_texts(answer->warnings, answer->n);
-	return 0;
 }
 
 /* Take one member's answer. *left: how many are still to come. */
@@ -324,13 +211,14 @@ int control_ask_key(uint32_t group, const void *key, size_t length,
 	unsigned int left = 0;
 	int fd, fault;
 
-	if (!length || length > sizeof(question.key))
-		return wrong(error, size, "a key has 1 to %zu bytes",
-			     sizeof(question.key));
+	if (!length || length > sizeof(question.key)) {
+		wrong(error, size, "a key has 1 to %zu bytes", sizeof(question.key));
+		return -EINVAL;
+	}
 	memcpy(question.key, key, length);
 	fd = connect_agent(group, CONTROL_KEYS, error, size);
 	if (fd < 0)
-		return -1;
+		return fd;
 	errno = 0;
 	fault = send(fd, &question, sizeof(question), MSG_NOSIGNAL) ==
 		sizeof(question) ? 0 : -1;
@@ -365,7 +253,7 @@ static void send_relayed(int fd, const struct relay_request *request,
 		       sizeof(patience)) ||
 	    send(fd, request, sizeof(*request), MSG_NOSIGNAL) < 0) {
 		answer->status = RELAY_UNREACHED;
-		no_answer(answer->text, sizeof(answer->text), 0);
+		no_answer(answer->text, sizeof(answer->text), -1);
 	} else if (!take_relayed(fd, answer)) {
 		answer->status = RELAY_UNKNOWN;
 	}
@@ -384,7 +272,7 @@ void control_relay(uint32_t group, const struct relay_request *request,
 	errno = 0;
 	if (!take_relayed(fd, answer)) {
 		answer->status = RELAY_UNREACHED;
-		no_answer(answer->text, sizeof(answer->text), 0);
+		no_answer(answer->text, sizeof(answer->text), -1);
 	} else if (answer->status == RELAY_READY) {
 		send_relayed(fd, request, answer);
 	}
@@ -396,17 +284,15 @@ int control_ask_leases(uint32_t group, const struct control_leases *request,
 {
 	const size_t size = offsetof(struct control_leases, questions[n]);
 	const ssize_t wanted = n * sizeof(answers[0]);
-	char error[128];
-	const int fd = connect_within(group, CONTROL_LEASES, LEASE_TIMES_MS, error,
-				      sizeof(error));
+	const int fd = connect_within(group, CONTROL_LEASES, LEASE_TIMES_MS, NULL, 0);
 	ssize_t got = -1;
 
 	if (fd < 0)
-		return -1;
+		return fd;
 	if (send(fd, request, size, MSG_NOSIGNAL) > 0)
 		got = recv(fd, answers, wanted, 0);
 	close(fd);
-	return got == wanted ? 0 : -1;
+	return got == wanted ? 0 : no_answer(NULL, 0, got);
 }
 
 static int take_lockspaces(int fd, struct control_dlm *dlm,
@@ -438,7 +324,7 @@ int control_ask_dlm(uint32_t group, struct control_dlm *dlm,
 	ssize_t n = -1;
 
 	if (fd < 0)
-		return -1;
+		return fd;
 	*lockspaces = NULL;
 	errno = 0;
 	if (send(fd, &request, sizeof(request), MSG_NOSIGNAL) ==

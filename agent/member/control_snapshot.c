@@ -18,7 +18,8 @@ int control_take_snapshot(uint32_t group, const struct control_wait *wait,
 	bool take = true;
 
 	for (;;) {
-		if (control_ask_snapshot(group, take, answer, error, size))
+		if (control_ask(group, take ? CONTROL_SNAPSHOT_TAKE : CONTROL_SNAPSHOT,
+				CONTROL_PATIENCE_MS, answer, sizeof(*answer), error, size))
 			return -1;
 		if (answer->refused)
 			return wrong(error, size,

@@ -34,7 +34,7 @@ struct control_leases {
 	struct lease_question questions[LEASE_TIMES_MAX];
 };
 
-/* control_ask.c: ask @n questions. Returns 0, or -1 if there is no answer. */
+/* control_ask.c: ask @n questions. Returns 0, or a negative errno. */
 int control_ask_leases(uint32_t group, const struct control_leases *request,
 		       unsigned int n, __le64 answers[]);
 

@@ -220,7 +220,7 @@ int reload_request(const char *path, const char *pid_text)
 		return -1;
 	}
 	result = control_ask_reload(pid, &verdict, error, sizeof(error));
-	if (result == -ENOENT)
+	if (result == -ECONNREFUSED)
 		result = request_by_signal(path, pid, error, sizeof(error));
 	if (result || verdict.failed) {
 		say_error("%s", result ? error : verdict.text);

@@ -25,7 +25,8 @@ static void blocked_ask(struct job *job)
 	struct control_health health;
 
 	(void)job;
-	blocked.answer = !control_ask_health(blocked.group, ANSWER_MS, &health) && health.blocked;
+	blocked.answer = !control_ask(blocked.group, CONTROL_HEALTH, ANSWER_MS, &health,
+				      sizeof(health), NULL, 0) && health.blocked;
 }
 
 static void blocked_take(struct job *job)

@@ -23,7 +23,8 @@ int run_trust(const struct arguments *arguments)
 	kernel_close(kernel);
 	if (result)
 		return EXIT_ERROR;
-	if (control_ask_trust(group, &answer, error, sizeof(error)))
+	if (control_ask(group, CONTROL_TRUST, CONTROL_PATIENCE_MS, &answer, sizeof(answer),
+			error, sizeof(error)))
 		return wrong(arguments, "%s", error);
 	if (answer.refused)
 		return wrong(arguments, "only root and the agent's user may do this");

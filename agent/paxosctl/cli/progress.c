@@ -6,16 +6,14 @@
 void progress_get(uint32_t group, const struct warnings *warnings,
 		  struct progress *progress)
 {
-	progress->list.n = 0;
-	progress->known = warnings->known &&
-			  !control_ask_progress(group, WARNINGS_GLANCE,
-						&progress->list);
-	progress->knows_damage = warnings->known &&
-				 !control_ask_damage(group, WARNINGS_GLANCE, &progress->damage);
-	progress->knows_encryption = warnings->known &&
-		!control_ask_encryption(group, WARNINGS_GLANCE, &progress->encryption);
-	progress->knows_lifecycle = warnings->known &&
-		!control_ask_lifecycle(group, WARNINGS_GLANCE, &progress->lifecycle);
+#define GLANCE(what, answer) (warnings->known && \
+	!control_ask(group, what, WARNINGS_GLANCE, &(answer), sizeof(answer), NULL, 0))
+	progress->known = GLANCE(CONTROL_PROGRESS, progress->list);
+	progress->knows_damage = GLANCE(CONTROL_DAMAGE, progress->damage);
+	progress->knows_encryption = GLANCE(CONTROL_ENCRYPTION, progress->encryption);
+	progress->knows_lifecycle = GLANCE(CONTROL_LIFECYCLE, progress->lifecycle);
+	if (!progress->known)
+		progress->list.n = 0;
 }
 
 void progress_print_lifecycle(const struct progress *progress)

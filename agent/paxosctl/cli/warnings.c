@@ -5,13 +5,15 @@
 
 void warnings_get(uint32_t group, unsigned int ms, struct warnings *warnings)
 {
-	const int error = control_ask_warnings(group, ms, &warnings->list);
+	const int error = control_ask(group, CONTROL_WARNINGS, ms, &warnings->list,
+				      sizeof(warnings->list), NULL, 0);
 
 	warnings->known = !error;
 	warnings->silent = error == -ETIMEDOUT;
 	if (error)
 		warnings->list.n = 0;
-	warnings->judged = !error && !control_ask_health(group, ms, &warnings->health);
+	warnings->judged = !error && !control_ask(group, CONTROL_HEALTH, ms, &warnings->health,
+						  sizeof(warnings->health), NULL, 0);
 	if (!warnings->judged)
 		memset(&warnings->health, 0, sizeof(warnings->health));
 }

@@ -102,7 +102,8 @@ int run_keys(const struct arguments *arguments)
 	kernel_close(kernel);
 	if (result)
 		return EXIT_ERROR;
-	if (control_ask_group_keys(group, &answer, error, sizeof(error)))
+	if (control_ask(group, CONTROL_GROUP_KEYS, CONTROL_PATIENCE_MS, &answer, sizeof(answer),
+			error, sizeof(error)))
 		return wrong(arguments, "%s", error);
 	if (print_json)
 		print_as_json(group, &answer);

@@ -136,7 +136,8 @@ int run_detector(const struct arguments *arguments)
 		return EXIT_ERROR;
 	}
 	kernel_close(kernel);
-	if (control_ask(group, &answer, error, sizeof(error)))
+	if (control_ask(group, CONTROL_DETECTOR, CONTROL_PATIENCE_MS, &answer, sizeof(answer),
+			error, sizeof(error)))
 		return wrong(arguments, "%s", error);
 	detector_print(group, &answer);
 	return EXIT_FINE;

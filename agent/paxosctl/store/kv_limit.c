@@ -15,7 +15,8 @@ int limit_check(const struct arguments *arguments, uint32_t group, uint64_t limi
 
 	if (limit <= present || limit <= STORE_LIMIT_DEFAULT)
 		return EXIT_FINE;
-	if (control_ask_ram(group, &ram, error, sizeof(error))) {
+	if (control_ask(group, CONTROL_RAM, CONTROL_PATIENCE_MS, &ram, sizeof(ram),
+			error, sizeof(error))) {
 		(void)wrong(arguments, "warning: the other members' RAM is unknown: %s",
 			    error);
 		return EXIT_FINE;

@@ -69,14 +69,14 @@ static bool fill(FILE *out, void *context)
 		.usage = usage_shares.known ? &usage_shares : NULL,
 		.snapshot_size = atomic_load(&replica.snapshots.size),
 	};
-	char error[256];
 
-	if (!control_ask(config->group, &detector, error, sizeof(error)))
+#define ASK(what, answer) \
+	control_ask(config->group, what, CONTROL_PATIENCE_MS, &(answer), sizeof(answer), NULL, 0)
+	if (!ASK(CONTROL_DETECTOR, detector))
 		sources.detector = &detector;
-	if (sources.detector &&
-	    !control_ask_encryption(config->group, CONTROL_PATIENCE_MS, &encryption))
+	if (sources.detector && !ASK(CONTROL_ENCRYPTION, encryption))
 		sources.encryption = &encryption;
-	if (sources.detector && !control_ask_health(config->group, CONTROL_PATIENCE_MS, &health))
+	if (sources.detector && !ASK(CONTROL_HEALTH, health))
 		sources.health = &health;
 	if (config->durability == PAXOS_NL_DURABILITY_SYNC)
 		sources.disk = &storage.disk;

@@ -8,5 +8,5 @@ $(call safe,selftests/agent/paxosctl/entry): BASE_CFLAGS += $(CORE_INCLUDES)
 $(B)/paxosctl-test: $(call safe,$(filter-out %/main.c,$(PAXOSCTL_SOURCES)) \
 		$(wildcard selftests/agent/paxosctl/*.c))
 	$(call link_safe,$(PAXOSCTL_LIBS) -lcmocka \
-		$(call wrap,control_ask_key control_ask_ram store_each store_each_key fsync \
+		$(call wrap,control_ask control_ask_key store_each store_each_key fsync \
 			kernel_open))

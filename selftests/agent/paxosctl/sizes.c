@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Unit tests: how large a value and the store's limit may be. */
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -18,16 +19,20 @@ static const struct command command = { .name = "kv" };
 static const struct arguments arguments = { .command = &command };
 static struct control_ram said;
 
-typeof(control_ask_ram) __wrap_control_ask_ram;
+typeof(control_ask) __wrap_control_ask;
 
 /* In place of the agent; an older one hangs up. */
-int __wrap_control_ask_ram(uint32_t group, struct control_ram *answer, char *error,
-			   size_t size)
+int __wrap_control_ask(uint32_t group, uint32_t what, unsigned int ms, void *answer, size_t size,
+		       char *error, size_t room)
 {
 	(void)group;
-	snprintf(error, size, "it hung up");
-	*answer = said;
-	return said.n ? 0 : -1;
+	(void)ms;
+	snprintf(error, room, "it hung up");
+	if (what != CONTROL_RAM || !said.n)
+		return -EPROTO;
+	assert_int_equal(size, sizeof(said));
+	memcpy(answer, &said, size);
+	return 0;
 }
 
 static int raised(uint64_t from, uint64_t to)
