@@ -36,6 +36,7 @@ const struct command commands[] = {
 	{
 		.heading = "Monitoring",
 		.name = "status",
+		.common = true,
 		.operands = "[GROUP]",
 		.most = 1,
 		.summary = "Show members, leader, progress, and what a group waits for",
@@ -47,6 +48,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "health",
+		.common = true,
 		.operands = "",
 		.summary = "Time a commit, and name what is wrong on any host",
 		.about = "The no-op takes a slot and is delivered to nobody. Times count from the command:\n"
@@ -66,6 +68,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "top",
+		.common = true,
 		.operands = "",
 		.summary = "Show status, rates and latencies continuously",
 		.about = "Latencies are those of this host's proposals since the command started, in\n"
@@ -140,6 +143,7 @@ const struct command commands[] = {
 	{
 		.heading = "The key-value store",
 		.name = "kv get",
+		.common = true,
 		.operands = "KEY",
 		.most = 1,
 		.summary = "Print the value of a key, or all keys with a prefix",
@@ -152,6 +156,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "kv put",
+		.common = true,
 		.operands = "KEY [VALUE|-]",
 		.least = 1,
 		.most = 2,
@@ -254,6 +259,7 @@ const struct command commands[] = {
 	{
 		.heading = "Locks, queues and services",
 		.name = "lock",
+		.common = true,
 		.operands = "NAME -- COMMAND...",
 		.least = 1,
 		.most = 1000,
@@ -390,6 +396,7 @@ const struct command commands[] = {
 	{
 		.heading = "Members and leader",
 		.name = "member list",
+		.common = true,
 		.operands = "",
 		.summary = "List the members, with their addresses and progress",
 		.about = "The same table as in status, and nothing else.",
@@ -442,6 +449,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "member remove",
+		.common = true,
 		.operands = "ID",
 		.least = 1,
 		.most = 1,
@@ -467,6 +475,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "leave",
+		.common = true,
 		.operands = "",
 		.summary = "Take this host out of its group",
 		.about = "Shows what the group will survive, and asks. Then removes this host's member,\n"
@@ -484,6 +493,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "transfer",
+		.common = true,
 		.operands = "",
 		.summary = "Transfer leadership to another member",
 		.about = "Run it on any member's host. The leader stops proposing until the other member\n"
@@ -507,6 +517,7 @@ const struct command commands[] = {
 	{
 		.heading = "Backup and recovery",
 		.name = "backup",
+		.common = true,
 		.operands = "",
 		.summary = "Add a compressed, verified backup, and delete old ones",
 		.about = "Backs up the group of /etc/paxos/NAME.conf to /var/backups/paxos/NAME, where\n"
@@ -540,6 +551,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "snapshot restore",
+		.common = true,
 		.operands = "FILE",
 		.least = 1,
 		.most = 1,
@@ -553,6 +565,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "recover",
+		.common = true,
 		.operands = "",
 		.summary = "Continue alone after the quorum is lost for good",
 		.about = "The last resort. Run this on one survivor. All other members must be off: it\n"
@@ -606,6 +619,7 @@ const struct command commands[] = {
 	{
 		.heading = "Failover",
 		.name = "failover list",
+		.common = true,
 		.operands = "[NAME]",
 		.most = 1,
 		.summary = "Show where services run, and their standbys",
@@ -615,6 +629,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "failover move",
+		.common = true,
 		.operands = "NAME [HOST]",
 		.least = 1,
 		.most = 2,
@@ -637,6 +652,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "failover drain",
+		.common = true,
 		.operands = "HOST",
 		.least = 1,
 		.most = 1,
@@ -727,6 +743,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "volume list",
+		.common = true,
 		.operands = "",
 		.summary = "Show which host holds each volume",
 		.about = "A volume whose holder is to be fenced cannot be opened yet. TOKEN is higher for\n"
@@ -736,6 +753,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "fence",
+		.common = true,
 		.operands = "",
 		.summary = "Show this host's lease, and how each host is fenced",
 		.about = "A host that uses a lockspace or a volume is armed: if it loses its lease, its\n"
@@ -746,6 +764,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "maintenance",
+		.common = true,
 		.operands = "[on|off]",
 		.most = 1,
 		.summary = "Suspend fencing on all hosts, or resume it",

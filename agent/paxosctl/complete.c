@@ -202,10 +202,18 @@ void complete(int n_words, char **words)
 	start = n_words ? words[n_words - 1] : "";
 	if (n_words < 2) {
 		offer_commands(NULL, start);
+		offer("help", 4, start);
 		if (*start == '-') {
 			offer("--json", 6, start);
 			offer("--help", 6, start);
 		}
+		return;
+	}
+	if (!strcmp(words[0], "help")) {
+		if (n_words == 2)
+			offer("--all", 5, start);
+		if (n_words <= 3)
+			offer_commands(n_words == 3 ? words[1] : NULL, start);
 		return;
 	}
 	command = command_find(n_words - 1, words, &named);

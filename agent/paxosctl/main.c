@@ -20,7 +20,7 @@ static void no_command(int argc, char **argv)
 				      n ? ", " : "",
 				      command->name + length + 1);
 	if (!n)
-		complain("unknown subcommand '%s'; see paxosctl --help",
+		complain("unknown subcommand '%s'; see paxosctl help --all",
 			 argv[0]);
 	else if (argc > 1 && argv[1][0] != '-')
 		complain("unknown subcommand '%s %s'; choose one of %s",
@@ -34,13 +34,13 @@ static bool asks_help(const char *word)
 	return word && (!strcmp(word, "-h") || !strcmp(word, "--help"));
 }
 
-/* `help`, `help kv`, `help kv put`, `kv --help`; -1: it is none of these. */
+/* `help`, `--help --all`, `help kv`, `help kv put`, `kv --help`; -1: it is none of these. */
 static int help(int argc, char **argv)
 {
 	const struct command *command;
 	int words;
 
-	if (argc && !strcmp(argv[0], "help")) {
+	if (!strcmp(argv[0], "help") || asks_help(argv[0])) {
 		argc--;
 		argv++;
 	} else if (argc < 2 || !asks_help(argv[1])) {
@@ -49,7 +49,9 @@ static int help(int argc, char **argv)
 	command = command_find(argc, argv, &words);
 	if (command) {
 		help_print(command);
-	} else if (!argc) {
+	} else if (argc && !strcmp(argv[0], "--all")) {
+		help_all();
+	} else if (!argc || argv[0][0] == '-') {
 		help_print(NULL);
 	} else if (!help_family(argv[0])) {
 		no_command(argc, argv);
@@ -72,10 +74,8 @@ int main(int argc, char **argv)
 			complete(argc - 1, argv + 1);
 			return EXIT_FINE;
 		}
-		if (asks_help(argv[0])) {
-			help_print(NULL);
-			return print_flush() ? EXIT_ERROR : EXIT_FINE;
-		}
+		if (asks_help(argv[0]))
+			break;
 		if (!strcmp(argv[0], "-V") || !strcmp(argv[0], "--version")) {
 			print("paxosctl " PAXOS_VERSION "\n");
 			return print_flush() ? EXIT_ERROR : EXIT_FINE;

@@ -68,17 +68,20 @@ errors_are_text_and_print_no_object() {
 
 # Headings, each followed by the first words of its subcommands.
 outline_of_help() {
-	paxosctl --help | sed -nE '/^Options:/q; s/^([A-Z].*):$/\1/p; s/^  ([a-z][a-z-]*).*/\1/p' | uniq
+	paxosctl help --all | sed -nE '/^Options:/q; s/^([A-Z].*):$/\1/p; s/^  ([a-z][a-z-]*).*/\1/p' | uniq
 }
 
 help_has_headings_and_agrees_with_completion() {
 	outline_of_help >"$work/outline"
 	[ "$(head -n 2 "$work/outline" | xargs)" = 'Monitoring status' ]
-	[ "$(grep '^[a-z]' "$work/outline")" = "$(paxosctl --complete '')" ]
+	[ "$(grep '^[a-z]' "$work/outline")"$'\nhelp' = "$(paxosctl --complete '')" ]
+	[ "$(paxosctl --help --all)" = "$(paxosctl help --all)" ]
+	[ "$(paxosctl --help)" = "$(paxosctl help)" ]
+	[ "$(paxosctl --help | wc -l)" -lt 24 ]
 }
 
 a_wrong_subcommand_is_answered_with_the_choices() {
-	refused 1 "unknown subcommand 'stauts'; see paxosctl --help" paxosctl stauts
+	refused 1 "unknown subcommand 'stauts'; see paxosctl help --all" paxosctl stauts
 	refused 1 "unknown subcommand 'group ad'; choose one of .*add, " paxosctl group ad
 	refused 1 "'group' needs a subcommand, one of .*add, " paxosctl group -g 7
 }

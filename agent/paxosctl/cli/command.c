@@ -350,9 +350,10 @@ bool help_family(const char *family)
 	return any;
 }
 
+#define USAGE "usage: paxosctl [-j] [SUBCOMMAND [OPTION...]]\n\n"
+
 void help_print(const struct command *command)
 {
-
 	if (command) {
 		print("usage: paxosctl %s%s%s%s\n\n%s.\n", command->name,
 		      command->options->name ? " [OPTION...]" : "",
@@ -365,8 +366,18 @@ void help_print(const struct command *command)
 		help_options(common_options);
 		return;
 	}
-	print("usage: paxosctl [-j] [SUBCOMMAND [OPTION...]]\n\n"
-	      "Shows and controls groups of hosts that agree on a log.\n"
+	print(USAGE);
+	for (command = commands; command->name; command++)
+		if (command->common)
+			print("  %-17s %s\n", command->name, command->summary);
+	print("\nAll subcommands: paxosctl help --all. About one: paxosctl help SUBCOMMAND\n");
+}
+
+void help_all(void)
+{
+	const struct command *command;
+
+	print(USAGE "Shows and controls groups of hosts that agree on a log.\n"
 	      "Without a subcommand: the status of all groups in this network namespace.\n");
 	for (command = commands; command->name; command++) {
 		if (command->heading)
@@ -376,6 +387,6 @@ void help_print(const struct command *command)
 	print("\nOptions:\n"
 	      "  -j, --json     print JSON\n"
 	      "  -V, --version  print the version\n"
-	      "  -h, --help     print this help; SUBCOMMAND --help prints its own\n\n"
+	      "  -h, --help     list the common subcommands, or describe one\n\n"
 	      "Exit status: 0 fine, 1 error, 2 no quorum. More: man 8 paxosctl\n");
 }

@@ -39,8 +39,9 @@ struct arguments;
 
 /**
  * struct command - a subcommand
- * @heading: in the tool's --help, above this command and the next ones; or NULL
+ * @heading: in help --all, above this command and the next ones; or NULL
  * @name: "propose", "group add"
+ * @common: administrators use it, so the tool's --help lists it, within 23 lines
  * @operands: "[SLOT]"; completion uses the first word
  * @least, @most: how many operands
  * @summary: a line for the tool's --help
@@ -51,6 +52,7 @@ struct arguments;
 struct command {
 	const char *heading;
 	const char *name;
+	bool common;
 	const char *operands;
 	unsigned int least;
 	unsigned int most;
@@ -122,6 +124,8 @@ uint64_t now_ms(void);
 
 /* Print what --help prints; for the tool itself if @command is NULL. */
 void help_print(const struct command *command);
+/* Print what help --all prints. */
+void help_all(void);
 /* The same for all commands that begin with @family; false: no such ones. */
 bool help_family(const char *family);
 /* The command that argv starts with; *words: how many of argv name it. */

@@ -322,6 +322,7 @@ static void help_fits_a_terminal(void **state)
 
 	(void)state;
 	help_print(NULL);
+	help_all();
 	for (command = commands; command->name; command++) {
 		assert_non_null(command->run);
 		assert_non_null(command->operands);
@@ -330,6 +331,29 @@ static void help_fits_a_terminal(void **state)
 	for (line = output(); *line; line += length + 1) {
 		length = strcspn(line, "\n");
 		assert_in_range(length, 0, 80);
+	}
+}
+
+static void help_fits_one_screen_and_all_has_the_rest(void **state)
+{
+	unsigned int lines = 0;
+	const char *text;
+	char usage[64];
+
+	(void)state;
+	help_print(NULL);
+	text = output();
+	assert_non_null(strstr(text, "\n  member remove "));
+	assert_non_null(strstr(text, "paxosctl help --all"));
+	assert_null(strstr(text, "group add"));
+	for (; *text; text++)
+		lines += *text == '\n';
+	assert_in_range(lines, 15, 23);	/* the prompt needs one, too */
+	help_all();
+	text = output();
+	for (const struct command *command = commands; command->name; command++) {
+		snprintf(usage, sizeof(usage), "\n  %s %s", command->name, command->operands);
+		assert_non_null(strstr(text, usage));
 	}
 }
 
@@ -371,6 +395,12 @@ static void completes(void **state)
 	assert_string_equal(output(), ":command\n");
 	COMPLETE("lock", "disk", "--", "cat", "");
 	assert_string_equal(output(), ":file\n");
+	COMPLETE("hel");
+	assert_string_equal(output(), "help\n");
+	COMPLETE("help", "-");
+	assert_string_equal(output(), "--all\n");
+	COMPLETE("help", "kv", "p");
+	assert_string_equal(output(), "put\n");
 	COMPLETE("nonsense", "", "");
 	assert_string_equal(output(), "");
 }
@@ -388,6 +418,7 @@ int main(void)
 		TEST(parses_options),
 		TEST(quotes_what_is_wrong),
 		TEST(help_fits_a_terminal),
+		TEST(help_fits_one_screen_and_all_has_the_rest),
 		TEST(help_knows_families),
 		TEST(completes),
 	};

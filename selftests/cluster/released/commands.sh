@@ -497,7 +497,8 @@ a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 no_command_or_daemon_was_left_out() {
 	local name all
 	all=$'\n'$(<"$work/tried")
-	paxosctl --help | sed -nE 's/^  ([a-z-]+( [a-z-]+)?)( .*)?$/\1/p' >"$work/all"
+	# Releases up to 1.6 ignore --all, and list everything anyway.
+	paxosctl --help --all | sed -nE 's/^  ([a-z-]+( [a-z-]+)?)( .*)?$/\1/p' >"$work/all"
 	grep -x 'kv lease' "$work/all"
 	find "$PAXOS_SHARE/$programs/programs" -type f ! -name paxosctl -printf '%f\n' \
 		>>"$work/all"

@@ -129,7 +129,7 @@ try() {
 # All that is planted is called app.
 try_every_command() {
 	local command
-	paxosctl --help | sed -nE 's/^  ([a-z][a-z-]+( [a-z]+\b)?).*/\1/p' |
+	paxosctl help --all | sed -nE 's/^  ([a-z][a-z-]+( [a-z]+\b)?).*/\1/p' |
 		while read -r command; do
 			try "$command"{,\ app}
 		done
