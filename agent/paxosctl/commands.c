@@ -419,7 +419,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "member promote",
-		.operands = "ID",
+		.operands = "HOST",
 		.least = 1,
 		.most = 1,
 		.summary = "Make a learner a voter, once it has caught up",
@@ -428,7 +428,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "member demote",
-		.operands = "ID",
+		.operands = "HOST",
 		.least = 1,
 		.most = 1,
 		.summary = "Make a voter a learner",
@@ -437,7 +437,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "member move",
-		.operands = "ID ADDRESS",
+		.operands = "HOST ADDRESS",
 		.least = 2,
 		.most = 2,
 		.summary = "Give a member another address",
@@ -450,7 +450,7 @@ const struct command commands[] = {
 	{
 		.name = "member remove",
 		.common = true,
-		.operands = "ID",
+		.operands = "HOST",
 		.least = 1,
 		.most = 1,
 		.summary = "Remove a host from the group",
@@ -634,8 +634,8 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 2,
 		.summary = "Move a service to another host",
-		.about = "HOST is a member id or a host name; the default is the best standby. Waits until\n"
-			 "the service runs there. Nothing is stopped unless HOST is a fit standby.",
+		.about = "HOST is a member id, a host name or self; the default is the best standby. Waits\n"
+			 "until the service runs there. Nothing is stopped unless HOST is a fit standby.",
 		.options = failover_options,
 		.run = run_failover_move,
 	},

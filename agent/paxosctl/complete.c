@@ -6,7 +6,7 @@
  */
 #include <string.h>
 #include "lib/paxosclient.h"
-#include "paxosctl/cli/view.h"
+#include "paxosctl/failover/hosts.h"
 
 #define KEYS_MAX 200	/* that are offered */
 
@@ -34,26 +34,6 @@ static void offer_groups(const char *start)
 	kernel_close(kernel);
 }
 
-/* Offer the members of all groups: --group may come only later. */
-static void offer_members(const char *start)
-{
-	struct kernel *kernel = kernel_open();
-	struct views views;
-	unsigned int i, j;
-	char id[16];
-
-	if (kernel && !views_get(kernel, &views)) {
-		for (i = 0; i < views.n; i++)
-			for (j = 0; j < views.views[i].n_members; j++) {
-				snprintf(id, sizeof(id), "%u",
-					 views.views[i].members[j].id);
-				offer(id, strlen(id), start);
-			}
-		views_free(&views);
-	}
-	kernel_close(kernel);
-}
-
 /* Another host chose this name, and a shell will read it: no quotes, no ; and so on. */
 static bool is_harmless(const char *key, size_t length)
 {
@@ -66,6 +46,33 @@ static bool is_harmless(const char *key, size_t length)
 		if (!key[i] || !strchr(plain, key[i]))
 			return false;
 	return length && *key != '-';
+}
+
+/* Offer the hosts of all groups: --group may come only later. */
+static void offer_hosts(const char *start)
+{
+	struct kernel *kernel = kernel_open();
+	struct views views = { 0 };
+	static struct hosts hosts;
+	unsigned int i, j;
+	char id[16];
+
+	if (kernel)
+		views_get(kernel, &views);
+	for (i = 0; i < views.n; i++) {
+		hosts.view = views.views[i];
+		hosts_read_names(&hosts);
+		for (j = 0; j < hosts.view.n_members; j++) {
+			snprintf(id, sizeof(id), "%u", hosts.view.members[j].id);
+			offer(id, strlen(id), start);
+		}
+		for (j = 0; j < hosts.n_names; j++)
+			if (is_harmless(hosts.names[j].text, strlen(hosts.names[j].text)))
+				offer(hosts.names[j].text, strlen(hosts.names[j].text), start);
+	}
+	offer("self", 4, start);
+	views_free(&views);
+	kernel_close(kernel);
 }
 
 static void offer_keys_of(uint32_t group, const char *start)
@@ -119,9 +126,8 @@ static void offer_value(const char *value, const char *start)
 	value += *value == '[';
 	if (!strncmp(value, "GROUP", 5))
 		offer_groups(start);
-	else if (!strncmp(value, "ID", 2) || !strncmp(value, "OLD", 3) ||
-		 !strcmp(value, "MEMBER"))
-		offer_members(start);
+	else if (!strncmp(value, "HOST", 4) || !strncmp(value, "OLD", 3))
+		offer_hosts(start);
 	else if (!strncmp(value, "KEY", 3))
 		offer_keys(start);
 	else if (!strncmp(value, "FILE", 4) || !strcmp(value, "DIRECTORY"))
@@ -192,8 +198,8 @@ void complete(int n_words, char **words)
 {
 	const struct option_spec *spec = NULL;
 	const struct command *command;
-	const char *start;
-	int named, i, operands = 0;
+	const char *start, *operand;
+	int named, i;
 
 	while (n_words > 1 && words[0][0] == '-') {
 		words++;
@@ -222,6 +228,7 @@ void complete(int n_words, char **words)
 			offer_commands(words[0], start);
 		return;
 	}
+	operand = command->operands;
 	for (i = named; i < n_words - 1; i++) {
 		/* from there on it is another program's command line */
 		if (!strcmp(words[i], "--") && strstr(command->operands, "--")) {
@@ -232,13 +239,13 @@ void complete(int n_words, char **words)
 		if (spec && spec->value && i + 1 < n_words - 1)
 			i++;
 		else if (words[i][0] != '-')
-			operands++;
+			operand = strchr(operand, ' ') ? strchr(operand, ' ') + 1 : "";
 	}
 	spec = find_option(command, words[n_words - 2]);
 	if (spec && spec->value)
 		offer_value(spec->value, start);
 	else if (*start == '-')
 		offer_options(command, start);
-	else if (!operands)
-		offer_value(command->operands, start);
+	else
+		offer_value(operand, start);
 }

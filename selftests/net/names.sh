@@ -55,8 +55,32 @@ a_member_is_added_by_name() {
 	[[ $(status 1) == *10.77.0.3* ]]
 }
 
+# record LEASE ID NAME: what is left of an armed host whose lease has ended.
+record() {
+	on 1 paxosctl kv put --reserved "dlm/fence/$1" \
+		"id=$2 life=1 lease=4000 watchdog=0 program=0 disks=0 name=$3"
+}
+
+a_host_is_given_by_name_or_as_self() {
+	resolvable 1 2 3
+	cluster exec 1 paxosctl member remove node3 | grep 'member 3 removed'
+	refused 1 "no host called 'node3'; give self or one of 1 .*, 2 .10.77.0.2:7400" \
+		cluster exec 1 paxosctl member demote node3
+	cluster exec 1 paxosctl member promote node2 | grep 'member 2 is already a voter'
+	on 2 paxosctl transfer --to self | grep 'member 2 leads'
+	# A recorded name takes precedence over DNS, and outlasts the membership.
+	record 33 3 node2
+	record 44 4 node2
+	refused 1 "'node2' names several hosts.*: 3 .node2., 4 .node2." \
+		cluster exec 1 paxosctl fence --off node2
+	on 1 paxosctl fence --off 4
+	cluster exec 1 paxosctl fence --off node2
+	refused 1 'host 3 need not' on 1 paxosctl fence --off 3
+}
+
 run_tests \
 	members_are_found_by_name \
 	a_host_reboots_while_no_name_resolves \
 	a_name_that_never_resolved_is_worth_another_start \
-	a_member_is_added_by_name
+	a_member_is_added_by_name \
+	a_host_is_given_by_name_or_as_self

@@ -15,6 +15,7 @@ says() {
 	[ "$(<"$work/line")" = "$line" ] || wrong "it should say $line"
 }
 group_state() { on 1 paxosctl -j group list; }
+as_alpha() { on 1 unshare --uts sh -c 'hostname alpha && exec "$@"' - "$@"; }
 
 # shellcheck disable=SC2120	# says() calls it with some
 add() {
@@ -89,7 +90,8 @@ a_wrong_subcommand_is_answered_with_the_choices() {
 completion_offers_groups_and_members() {
 	says 7 on 1 paxosctl --complete group del ''
 	says '' on 1 paxosctl --complete group del 8
-	says $'1\n2' on 1 paxosctl --complete member promote ''
+	says $'1\n2\nalpha\nself' as_alpha paxosctl --complete member promote ''
+	says alpha as_alpha paxosctl --complete failover move app a
 }
 
 run_tests \

@@ -388,5 +388,6 @@ void help_all(void)
 	      "  -j, --json     print JSON\n"
 	      "  -V, --version  print the version\n"
 	      "  -h, --help     list the common subcommands, or describe one\n\n"
+	      "A HOST is a member id, a host name, or self.\n"
 	      "Exit status: 0 fine, 1 error, 2 no quorum. More: man 8 paxosctl\n");
 }

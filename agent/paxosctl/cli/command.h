@@ -42,7 +42,7 @@ struct arguments;
  * @heading: in help --all, above this command and the next ones; or NULL
  * @name: "propose", "group add"
  * @common: administrators use it, so the tool's --help lists it, within 23 lines
- * @operands: "[SLOT]"; completion uses the first word
+ * @operands: "[SLOT]"; completion uses these words
  * @least, @most: how many operands
  * @summary: a line for the tool's --help
  * @about: more text for its own --help, or NULL

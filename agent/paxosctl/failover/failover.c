@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include "failover.h"
+#include "hosts.h"
 #include "paxosctl/store/kv.h"
 #include "resource/placement.h"
 
@@ -68,41 +69,12 @@ static bool wait_for_reports(void)
 	return true;
 }
 
-/* A host name is known only while that host reports on some service; otherwise @found is 0. */
-static int look_up_host(struct store *store, const char *host, uint8_t *found)
-{
-	const struct paxos_result *list;
-	static struct placement any;
-	uint64_t number;
-
-	*found = parse_number(host, 1, PAXOS_NL_MEMBERS_MAX, &number) ? number : 0;
-	if (*found)
-		return EXIT_FINE;
-	list = placement_list(store->client, NULL, 0);
-	for (size_t at = 0; placement_next(&any, list, &at);) {
-		for_each_host(id) {
-			if (!any.hosts[id].report.role || strcmp(any.hosts[id].report.name, host))
-				continue;
-			if (*found && *found != id)
-				return wrong(store->arguments, "hosts %u and %u are both called %s: give the member id",
-					     *found, id, host);
-			*found = id;
-		}
-	}
-	return store_complain(store, list->error, list->text);
-}
-
+/* A host's name may be known only once it has reported. */
 static int find_host(struct store *store, const char *host, uint8_t *found)
 {
-	int result;
-
-	do
-		result = look_up_host(store, host, found);
-	while (!result && !*found && wait_for_reports());
-	if (result || *found)
-		return result;
-	return wrong(store->arguments, "no host called '%s' runs paxos-failover: see paxosctl failover list, or give the member id",
-		     host);
+	/* This opens the local replica, which has the names, and brings it up to date. */
+	return store_call(store, &(struct paxos_request){ .op = PAXOS_OP_BARRIER }) ?:
+	       host_find(store->arguments, store->group, host, REPORT_MS, found);
 }
 
 /* Set a field to the member id @value, or delete it if that is 0. */
@@ -172,24 +144,17 @@ static int follow(struct store *store, const char *name)
 	return result;
 }
 
-/* Does @host, a name or an id, report on the service? NULL: any host but its owner. */
-static bool has_reported(const char *host)
+/* Does @host report on the service? 0: any host but its owner. */
+static bool has_reported(uint8_t host)
 {
-	uint64_t number;
-
-	if (host && parse_number(host, 1, PAXOS_NL_MEMBERS_MAX, &number))
-		return service.hosts[number].report.role;
-	for_each_host(id) {
-		const struct host_report *report = &service.hosts[id].report;
-
-		if (report->role && (host ? !strcmp(report->name, host) : id != service.owner))
+	for_each_host(id)
+		if (service.hosts[id].report.role && (host ? id == host : id != service.owner))
 			return true;
-	}
 	return false;
 }
 
 /* As read_service(), but gives @host time to report. */
-static int await_report(struct store *store, const char *name, const char *host)
+static int await_report(struct store *store, const char *name, uint8_t host)
 {
 	int result;
 
@@ -208,7 +173,8 @@ static int move(struct store *store)
 	uint8_t to = 0;
 	int result;
 
-	result = await_report(store, name, host) ?: host ? find_host(store, host, &to) : 0;
+	result = read_service(store, name) ?: (host ? find_host(store, host, &to) : 0) ?:
+		 await_report(store, name, to);
 	if (result)
 		return result;
 	to = to ?: placement_successor(&service);
@@ -256,7 +222,7 @@ static int await_departures(struct store *store, const struct paxos_result *list
 	for (size_t at = 0; placement_next(&before, list, &at);) {
 		if (before.owner != id)
 			continue;
-		result = await_report(store, before.name, NULL) ?: follow(store, before.name);
+		result = await_report(store, before.name, 0) ?: follow(store, before.name);
 		if (!result && service.owner == id)
 			result = complain_of_health(store);
 		worst = result > worst ? result : worst;

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <linux/paxos_keys.h>
 #include "fence.h"
+#include "hosts.h"
 #include "paxosctl/store/recipe.h"
 #include "paxosctl/cli/print.h"
 #include "paxosctl/cli/view.h"
@@ -13,7 +14,7 @@
 const struct option_spec fence_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
-	{ "off", 0, "HOST", "confirm that this host is powered off" },
+	{ "off", 0, "HOST", "confirm that HOST is powered off" },
 	OPTION_END
 };
 
@@ -346,21 +347,24 @@ static int declare_off(struct store *store, const struct fence_entry *entry)
 	return store_txn(store, items, 2);
 }
 
-static int off(struct store *store, const struct fence_view *view, uint64_t id)
+static int off(struct store *store, const struct fence_view *view, const char *host)
 {
 	unsigned int i, n = 0;
-	int result = EXIT_FINE;
+	uint8_t id;
+	int result = host_find(store->arguments, store->group, host, 0, &id);
 
+	if (result)
+		return result;
 	for (i = 0; i < view->n && !result; i++) {
 		const struct fence_entry *entry = &view->hosts[i];
 
 		if (entry->host.id != id)
 			continue;
 		if (entry->state == FENCING_ARMED && view->maintenance)
-			return wrong(store->arguments, "host %" PRIu64 " (%s) keeps its lease in maintenance mode: first run paxosctl maintenance off",
+			return wrong(store->arguments, "host %u (%s) keeps its lease in maintenance mode: first run paxosctl maintenance off",
 				     id, entry->host.name);
 		if (entry->state == FENCING_ARMED)
-			return wrong(store->arguments, "host %" PRIu64 " (%s) still has its lease: if it is off, that ends within %g s: try again then",
+			return wrong(store->arguments, "host %u (%s) still has its lease: if it is off, that ends within %g s: try again then",
 				     id, entry->host.name,
 				     entry->host.lease_ms / 500.0);
 		if (entry->state != FENCING_DUE)
@@ -370,19 +374,17 @@ static int off(struct store *store, const struct fence_view *view, uint64_t id)
 	}
 	if (n)
 		return result;
-	return wrong(store->arguments, "host %" PRIu64 " need not be fenced",
-		     id);
+	return wrong(store->arguments, "host %u need not be fenced", id);
 }
 
 int run_fence(const struct arguments *arguments)
 {
+	const char *host = argument(arguments, "off");
 	static struct fence_view view;
 	struct store store;
-	uint64_t host = 0;
 	int result;
 
-	if (argument_number(arguments, "off", 1, 64, &host) ||
-	    store_open(arguments, &store))
+	if (store_open(arguments, &store))
 		return EXIT_ERROR;
 	view.group = store.group;
 	result = store_call(&store,

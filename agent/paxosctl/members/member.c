@@ -8,6 +8,7 @@
 #include "paxosctl/cli/names.h"
 #include "paxosctl/cli/view.h"
 #include "paxosctl/failover/fence.h"
+#include "paxosctl/failover/hosts.h"
 #include "paxosctl/log/log.h"
 
 #define WAIT_DEFAULT_MS	60000
@@ -51,7 +52,8 @@ static int read_wait(const struct arguments *arguments, uint32_t *wait)
 	return argument_time(arguments, "wait", 1, wait);
 }
 
-static int read_id(const struct arguments *arguments, unsigned int at,
+/* A host that is not a member yet has no name in the group. */
+static int read_new_id(const struct arguments *arguments, unsigned int at,
 		   uint8_t *id)
 {
 	uint64_t number;
@@ -64,6 +66,11 @@ static int read_id(const struct arguments *arguments, unsigned int at,
 	}
 	*id = number;
 	return 0;
+}
+
+static int read_host(const struct asking *asking, uint8_t *id)
+{
+	return host_find(asking->arguments, asking->group, asking->arguments->operands[0], 0, id);
 }
 
 static int read_address(const struct arguments *arguments, unsigned int at,
@@ -282,7 +289,7 @@ int run_member_add(const struct arguments *arguments)
 	int result = EXIT_ERROR;
 	uint8_t id;
 
-	if (!read_id(arguments, 0, &id) &&
+	if (!read_new_id(arguments, 0, &id) &&
 	    !begin_at(&asking, arguments, 1, &address))
 		do
 			result = add(&asking, id, &address);
@@ -306,15 +313,14 @@ static int change_role(const struct asking *asking, uint8_t id, uint8_t role,
 }
 
 static int change_one(const struct arguments *arguments, uint8_t role,
-		      const struct doing *doing)
+		      const struct doing *doing, uint8_t *id)
 {
 	struct asking asking = { 0 };
 	int result = EXIT_ERROR;
-	uint8_t id;
 
-	if (!read_id(arguments, 0, &id) && !change_begin(&asking, arguments))
+	if (!change_begin(&asking, arguments) && !read_host(&asking, id))
 		do
-			result = change_role(&asking, id, role, doing, 0);
+			result = change_role(&asking, *id, role, doing, 0);
 		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
@@ -343,8 +349,7 @@ int run_member_move(const struct arguments *arguments)
 	int result = EXIT_ERROR;
 	uint8_t id;
 
-	if (!read_id(arguments, 0, &id) &&
-	    !begin_at(&asking, arguments, 1, &address))
+	if (!begin_at(&asking, arguments, 1, &address) && !read_host(&asking, &id))
 		do
 			result = move(&asking, id, &address);
 		while (result == OUTDATED);
@@ -353,25 +358,28 @@ int run_member_move(const struct arguments *arguments)
 }
 
 /* Say what is left to do on that member's host. */
-static void advise_removed(const char *id)
+static void advise_removed(uint8_t id)
 {
 	if (!print_json)
-		print("if its host still exists, run paxosctl leave there; below feature level 5, id %s is never used again\n",
+		print("if its host still exists, run paxosctl leave there; below feature level 5, id %u is never used again\n",
 		      id);
 }
 
 int run_member_remove(const struct arguments *arguments)
 {
-	int result = change_one(arguments, PAXOS_NL_ROLE_NONE, &removed);
+	uint8_t id;
+	int result = change_one(arguments, PAXOS_NL_ROLE_NONE, &removed, &id);
 
 	if (!result)
-		advise_removed(arguments->operands[0]);
+		advise_removed(id);
 	return result;
 }
 
 int run_member_demote(const struct arguments *arguments)
 {
-	return change_one(arguments, PAXOS_NL_ROLE_LEARNER, &learns);
+	uint8_t id;
+
+	return change_one(arguments, PAXOS_NL_ROLE_LEARNER, &learns, &id);
 }
 
 int run_member_promote(const struct arguments *arguments)
@@ -381,8 +389,8 @@ int run_member_promote(const struct arguments *arguments)
 	uint32_t wait;
 	uint8_t id;
 
-	if (!read_id(arguments, 0, &id) && !read_wait(arguments, &wait) &&
-	    !change_begin(&asking, arguments))
+	if (!read_wait(arguments, &wait) && !change_begin(&asking, arguments) &&
+	    !read_host(&asking, &id))
 		do
 			result = change_role(&asking, id, PAXOS_NL_ROLE_VOTER, &votes, wait);
 		while (result == OUTDATED);
@@ -581,9 +589,8 @@ int run_member_replace(const struct arguments *arguments)
 	uint8_t old, new;
 	uint32_t wait;
 
-	if (!read_id(arguments, 0, &old) && !read_id(arguments, 1, &new) &&
-	    !read_wait(arguments, &wait) &&
-	    !begin_at(&asking, arguments, 2, &address))
+	if (!read_new_id(arguments, 1, &new) && !read_wait(arguments, &wait) &&
+	    !begin_at(&asking, arguments, 2, &address) && !read_host(&asking, &old))
 		do
 			result = replace(&asking, old, new, &address, wait);
 		while (result == OUTDATED);

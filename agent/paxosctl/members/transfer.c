@@ -3,12 +3,13 @@
 #include "leader.h"
 #include "paxosctl/cli/names.h"
 #include "paxosctl/cli/view.h"
+#include "paxosctl/failover/hosts.h"
 #include "transfer.h"
 
 #define LOOK_EVERY 100	/* ms, if no event comes */
 
 const struct option_spec transfer_options[] = {
-	{ "to", 0, "ID", "id of the new leader" },
+	{ "to", 0, "HOST", "the new leader: its id, its name, or self" },
 	OPTION_GROUP,
 	{ "timeout", 't', "TIME", "how long it may take (default: 5s)" },
 	OPTION_END
@@ -40,12 +41,9 @@ static int report(const struct arguments *arguments,
 }
 
 static int transfer(const struct arguments *arguments, struct kernel *kernel,
-		    struct kernel *listener, uint8_t to, uint32_t timeout)
+		    struct kernel *listener, const char *host, uint32_t timeout)
 {
-	const struct relay_request request = {
-		.command = RELAY_TRANSFER,
-		.member = to,
-	};
+	struct relay_request request = { .command = RELAY_TRANSFER };
 	struct asking asking = {
 		.arguments = arguments,
 		.kernel = kernel,
@@ -55,14 +53,16 @@ static int transfer(const struct arguments *arguments, struct kernel *kernel,
 	struct group_view view;
 	uint32_t group;
 	uint64_t end;
+	uint8_t to;
 
-	if (view_choose(arguments, kernel, &group))
+	if (view_choose(arguments, kernel, &group) || host_find(arguments, group, host, 0, &to))
 		return EXIT_ERROR;
 	if (view_get(kernel, group, &view))
 		return view_complain(arguments, kernel, group);
 	if (view.leader == to)
 		return report(arguments, &view, to);
 	asking.group = group;
+	request.member = to;
 	if (leader_ask(&asking, request, &change) &&
 	    kernel_failure(kernel)->error != EALREADY)
 		return change_refused(&asking);
@@ -78,17 +78,16 @@ static int transfer(const struct arguments *arguments, struct kernel *kernel,
 
 int run_transfer(const struct arguments *arguments)
 {
+	const char *to = argument(arguments, "to");
 	struct kernel *kernel, *listener;
 	int result = EXIT_ERROR;
 	uint32_t timeout;
-	uint64_t to = 0;
 
-	if (argument_timeout(arguments, &timeout) ||
-	    argument_number(arguments, "to", 1, PAXOS_NL_MEMBERS_MAX, &to))
+	if (argument_timeout(arguments, &timeout))
 		return EXIT_ERROR;
 	if (!to)
 		return wrong(arguments,
-			     "name the new leader: --to ID");
+			     "name the new leader: --to HOST");
 	kernel = view_connect(arguments);
 	if (!kernel)
 		return EXIT_ERROR;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What the agent says about further failures: a line of the status, and status --can-stop. */
+#include "paxosctl/failover/hosts.h"
 #include "status.h"
 
 void status_print_redundancy(const struct group_view *view)
@@ -61,18 +62,18 @@ int status_can_stop(const struct arguments *arguments, const struct views *views
 {
 	const char *who = argument(arguments, "can-stop");
 	int result = EXIT_FINE;
-	uint64_t id = 0;
+	uint64_t number;
+	uint8_t id;
 
-	if (strcmp(who, "self") && !parse_number(who, 1, PAXOS_NL_MEMBERS_MAX, &id))
-		return wrong(arguments, "--can-stop takes a member's id or self, not '%s'", who);
 	if (argument(arguments, "check"))
 		return wrong(arguments, "--check and --can-stop exclude each other");
 	if (!views->n)
 		return wrong(arguments, "there is no group in this network namespace: start paxosd");
-	if (id && views->n > 1)
+	if (views->n > 1 && parse_number(who, 1, PAXOS_NL_MEMBERS_MAX, &number))
 		return wrong(arguments, "ids differ between groups: choose one with --group");
 	for (unsigned int i = 0; i < views->n; i++)
-		if (!can_stop(&views->views[i], id ?: views->views[i].self))
+		if (host_find(arguments, views->views[i].id, who, 0, &id) ||
+		    !can_stop(&views->views[i], id))
 			result = EXIT_ERROR;
 	return result;
 }

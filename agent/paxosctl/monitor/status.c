@@ -12,7 +12,7 @@
 const struct option_spec status_options[] = {
 	{ "group", 'g', "GROUP", "this group only" },
 	{ "check", 0, NULL, "one line per group; exit status 0 if healthy" },
-	{ "can-stop", 0, "ID|self", "exit status 0 if the others can do without it" },
+	{ "can-stop", 0, "HOST", "exit status 0 if the others can do without it" },
 	OPTION_END
 };
 

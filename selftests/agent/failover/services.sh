@@ -55,6 +55,7 @@ its_parts_move_in_order_even_in_a_full_store() {
 	serves 2
 	moved 1 2
 	settles_on 2
+	[ "$(on 3 paxosctl --complete failover move app host)" = $'host1\nhost2' ]
 	failover drain host2
 	moved 2 1
 	until_true listed 2 standby,drained
