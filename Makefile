@@ -294,7 +294,7 @@ bench-consul:
 	@scripts/bench-consul
 
 # What names them is changed when it is installed.
-PLACES = s|/usr/sbin|$(PREFIX)/sbin|; s|/etc/paxos|$(SYSCONFDIR)/paxos|
+PLACES = s|/usr/\(s\?bin/paxos\)|$(PREFIX)/\1|; s|/etc/paxos|$(SYSCONFDIR)/paxos|
 GENERATOR = $(PREFIX)/lib/systemd/system-generators/paxosd-generator
 UNITS = $(call agent,*.service) $(call agent,*.socket) $(call agent,*.timer)
 MONITORING := alerts.yml compatibility.yml dashboard.json
@@ -302,7 +302,8 @@ MONITORING := alerts.yml compatibility.yml dashboard.json
 install: install-programs install-manual install-lib
 
 install-programs: $(call built,$(PROGRAMS))
-	install -d $(DESTDIR)$(PREFIX)/sbin $(DESTDIR)$(PREFIX)/share/man/man5 \
+	install -d $(DESTDIR)$(PREFIX)/bin $(DESTDIR)$(PREFIX)/sbin \
+		$(DESTDIR)$(PREFIX)/share/man/man5 \
 		$(DESTDIR)$(PREFIX)/share/man/man8 \
 		$(DESTDIR)$(PREFIX)/share/bash-completion/completions \
 		$(DESTDIR)$(PREFIX)/share/paxos \
@@ -312,7 +313,9 @@ install-programs: $(call built,$(PROGRAMS))
 		$(DESTDIR)$(PREFIX)/lib/udev/rules.d \
 		$(DESTDIR)$(PREFIX)/lib/modules-load.d
 	install -d -m 700 $(DESTDIR)$(SYSCONFDIR)/paxos
-	install -m 755 $^ $(DESTDIR)$(PREFIX)/sbin
+	install -m 755 $(filter-out %/paxosctl,$^) $(DESTDIR)$(PREFIX)/sbin
+	install -m 755 $(filter %/paxosctl,$^) $(DESTDIR)$(PREFIX)/bin
+	cd $(DESTDIR)$(PREFIX) && { [ sbin -ef bin ] || ln -sf ../bin/paxosctl sbin; }
 	install -m 644 $(call built,$(call agent,*.5)) $(DESTDIR)$(PREFIX)/share/man/man5
 	install -m 644 $(call built,$(call agent,*.8)) $(DESTDIR)$(PREFIX)/share/man/man8
 	for tool in paxosctl paxosd; do \
@@ -348,7 +351,7 @@ dkms-install dkms-uninstall:
 # The configuration and the state stay: they are not ours to lose.
 uninstall: uninstall-manual uninstall-lib
 	rm -f $(addprefix $(DESTDIR)$(PREFIX)/, \
-		$(addprefix sbin/,$(notdir $(PROGRAMS))) \
+		bin/paxosctl $(addprefix sbin/,$(notdir $(PROGRAMS))) \
 		$(addprefix share/man/man5/,$(notdir $(call agent,*.5))) \
 		$(addprefix share/man/man8/,$(notdir $(call agent,*.8))) \
 		$(addprefix share/bash-completion/completions/,paxosctl paxosd) \

@@ -11,6 +11,7 @@
 #include "base/scratch.h"
 #include "destination.h"
 #include "member/control_snapshot.h"
+#include "paxosctl/cli/offline.h"
 #include "paxosctl/cli/print.h"
 #include "paxosctl/cli/view.h"
 #include "snapshot.h"
@@ -38,6 +39,7 @@ static int open_rescued(const struct arguments *arguments, uint32_t group,
 
 	snprintf(command, sizeof(command), "exec paxosd snapshot rescue %u %d",
 		 group, fd);
+	offline_find_paxosd();
 	child = fd < 0 ? NULL : popen(command, "r");
 	if (!child) {
 		wrong(arguments, "cannot run paxosd: %s", strerror(errno));

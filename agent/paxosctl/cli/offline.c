@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "offline.h"
@@ -37,6 +39,19 @@ const struct option_spec rejoin_options[] = {
 const struct option_spec leave_options[] = { OPTION_CONFIG, OPTION_YES, OPTION_END };
 const struct option_spec resume_options[] = { OPTION_CONFIG, OPTION_YES, OPTION_END };
 
+void offline_find_paxosd(void)
+{
+	static const char tail[] = "/bin/paxosctl";
+	char own[PATH_MAX], *path;
+	const int prefix = readlink("/proc/self/exe", own, sizeof(own)) - (int)strlen(tail);
+
+	if (prefix < 0 || memcmp(own + prefix, tail, strlen(tail)) ||
+	    asprintf(&path, "%s:%.*s/sbin", getenv("PATH") ?: "/usr/bin", prefix, own) < 0)
+		return;
+	setenv("PATH", path, 1);
+	free(path);
+}
+
 int run_offline(const struct arguments *arguments)
 {
 	const char *words[2 * ARGUMENTS_MAX + OPERANDS_MAX + 7] = { "paxosd" };
@@ -70,6 +85,7 @@ int run_offline(const struct arguments *arguments)
 		words[n++] = config;
 	for (i = 0; i < arguments->n_operands && i < OPERANDS_MAX; i++)
 		words[n++] = arguments->operands[i];
+	offline_find_paxosd();
 	execvp(words[0], (char *const *)words);
 	return wrong(arguments, "cannot run paxosd: %s", strerror(errno));
 }

@@ -15,6 +15,9 @@ extern const struct option_spec recover_options[];
 extern const struct option_spec rejoin_options[];
 extern const struct option_spec resume_options[];
 
+/* Add the sbin next to this program's bin to PATH, which lacks it for ordinary users. */
+void offline_find_paxosd(void);
+
 /*
  * Become paxosd, with the same command and options. --config is required if the command has
  * it, and comes before the operands.

@@ -21,10 +21,10 @@ enabling_the_timer_takes_a_backup() {
 	local target
 	cluster up 1
 	until_true on 1 paxosctl kv put greeting hello
-	mkdir -p "$UNITS"/paxos-backup@.service.d /etc/paxos /usr/sbin /usr/lib/systemd /var/tmp \
+	mkdir -p "$UNITS"/paxos-backup@.service.d /etc/paxos /usr/lib/systemd /var/tmp \
 		/run/systemd
 	ln -s /usr/bin/systemd-executor /usr/lib/systemd	# from version 255 on
-	cp "$(type -P paxosctl)" /usr/sbin
+	cp "$(type -P paxosctl)" /usr/bin
 	cp -p "$PAXOS_RUN/1.conf" /etc/paxos
 	echo "$SERVICE" >"$UNITS"/paxos-backup@.service
 	# An hour costs too many heartbeats.
