@@ -388,45 +388,21 @@ int kernel_listen(struct kernel *kernel, int timeout, answer_fn answer,
 
 int kernel_parse(struct nlmsghdr *message, struct nlattr **attrs)
 {
-	return genlmsg_parse(message, 0, attrs, PAXOS_A_MAX, name_policy) ?
-	       -1 : 0;
+	return genlmsg_parse(message, 0, attrs, PAXOS_A_MAX, NULL) ? -1 : 0;
 }
 
-int kernel_parse_member(struct nlattr *nest, struct nlattr **attrs)
+struct maybe kernel_number(struct nlattr *attr)
 {
-	return nla_parse_nested(attrs, PAXOS_A_MEMBER_MAX, nest,
-				name_member_policy) ? -1 : 0;
-}
-
-int kernel_parse_consumer(struct nlattr *nest, struct nlattr **attrs)
-{
-	return nla_parse_nested(attrs, PAXOS_A_CONSUMER_MAX, nest,
-				name_consumer_policy) ? -1 : 0;
-}
-
-struct maybe kernel_u8(struct nlattr *attr)
-{
-	struct maybe number = { false, 0 };
-
-	if (attr)
-		number = (struct maybe){ true, nla_get_u8(attr) };
-	return number;
-}
-
-struct maybe kernel_u32(struct nlattr *attr)
-{
-	struct maybe number = { false, 0 };
-
-	if (attr)
-		number = (struct maybe){ true, nla_get_u32(attr) };
-	return number;
-}
-
-struct maybe kernel_u64(struct nlattr *attr)
-{
-	struct maybe number = { false, 0 };
-
-	if (attr)
-		number = (struct maybe){ true, nla_get_u64(attr) };
-	return number;
+	switch (attr ? nla_len(attr) : 0) {
+	case 1:
+		return (struct maybe){ true, nla_get_u8(attr) };
+	case 2:
+		return (struct maybe){ true, nla_get_u16(attr) };
+	case 4:
+		return (struct maybe){ true, nla_get_u32(attr) };
+	case 8:
+		return (struct maybe){ true, nla_get_u64(attr) };
+	default:
+		return (struct maybe){ false, 0 };
+	}
 }

@@ -71,12 +71,9 @@ void kernel_parse_failure(const struct nlmsghdr *message,
 			  const struct nlmsghdr *request,
 			  struct failure *failure);
 
-/* Attributes of a message, checked for their size, indexed by type. */
+/* Attributes of a message, indexed by type. Their sizes are not checked. */
 int kernel_parse(struct nlmsghdr *message, struct nlattr **attrs);
-int kernel_parse_member(struct nlattr *nest, struct nlattr **attrs);
-int kernel_parse_consumer(struct nlattr *nest, struct nlattr **attrs);
-struct maybe kernel_u8(struct nlattr *attr);
-struct maybe kernel_u32(struct nlattr *attr);
-struct maybe kernel_u64(struct nlattr *attr);
+/* An integer of any width; not known if @attr is NULL or has another size. */
+struct maybe kernel_number(struct nlattr *attr);
 
 #endif

@@ -3,105 +3,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include "kernel.h"
 #include "names.h"
-
-/* Minimum sizes; an attribute that is not listed may have any. */
-struct nla_policy name_policy[PAXOS_A_MAX + 1] = {
-	[PAXOS_A_GROUP] = { .type = NLA_U32 },
-	[PAXOS_A_CLUSTER] = { .minlen = PAXOS_CLUSTER_SIZE },
-	[PAXOS_A_SELF] = { .type = NLA_U8 },
-	[PAXOS_A_DURABILITY] = { .type = NLA_U8 },
-	[PAXOS_A_EPOCH] = { .type = NLA_U32 },
-	[PAXOS_A_Q1] = { .type = NLA_U8 },
-	[PAXOS_A_Q2] = { .type = NLA_U8 },
-	[PAXOS_A_WINDOW] = { .type = NLA_U32 },
-	[PAXOS_A_LOG_SIZE] = { .type = NLA_U32 },
-	[PAXOS_A_BYTES] = { .type = NLA_U32 },
-	[PAXOS_A_INSTANCE] = { .type = NLA_U64 },
-	[PAXOS_A_STATE] = { .type = NLA_U8 },
-	[PAXOS_A_PHASE] = { .type = NLA_U8 },
-	[PAXOS_A_WAIT] = { .type = NLA_U8 },
-	[PAXOS_A_BALLOT] = { .type = NLA_U64 },
-	[PAXOS_A_PROMISED] = { .type = NLA_U64 },
-	[PAXOS_A_LEADER] = { .type = NLA_U8 },
-	[PAXOS_A_SLOT] = { .type = NLA_U64 },
-	[PAXOS_A_FIRST] = { .type = NLA_U64 },
-	[PAXOS_A_LAST] = { .type = NLA_U64 },
-	[PAXOS_A_COMMIT] = { .type = NLA_U64 },
-	[PAXOS_A_LSN] = { .type = NLA_U64 },
-	[PAXOS_A_DURABLE] = { .type = NLA_U64 },
-	[PAXOS_A_INCARNATION] = { .type = NLA_U64 },
-	[PAXOS_A_PENDING] = { .type = NLA_U32 },
-	[PAXOS_A_BYTES_USED] = { .type = NLA_U32 },
-	[PAXOS_A_UP] = { .type = NLA_U8 },
-	[PAXOS_A_NEEDED] = { .type = NLA_U8 },
-	[PAXOS_A_AGENT] = { .type = NLA_U32 },
-	[PAXOS_A_STALLED] = { .type = NLA_U32 },
-	[PAXOS_A_TIMEOUT] = { .type = NLA_U32 },
-	[PAXOS_A_OUTCOME] = { .type = NLA_U8 },
-	[PAXOS_A_ELAPSED] = { .type = NLA_U64 },
-	[PAXOS_A_KIND] = { .type = NLA_U8 },
-	[PAXOS_A_ORIGIN] = { .type = NLA_U8 },
-	[PAXOS_A_SEQ] = { .type = NLA_U64 },
-	[PAXOS_A_EVENT] = { .type = NLA_U8 },
-	[PAXOS_A_FROM] = { .type = NLA_U8 },
-	[PAXOS_A_GOAL] = { .type = NLA_U64 },
-	[PAXOS_A_LATENCY] = { .minlen = PAXOS_NL_LATENCIES * sizeof(uint64_t) },
-	[PAXOS_A_ACCEPTED] = { .type = NLA_U64 },
-	[PAXOS_A_PERSISTED] = { .type = NLA_U64 },
-	[PAXOS_A_CHOSEN] = { .type = NLA_U64 },
-	[PAXOS_A_DELIVERED] = { .type = NLA_U64 },
-	[PAXOS_A_CHECKSUM] = { .type = NLA_U64 },
-	[PAXOS_A_MARK] = { .type = NLA_U64 },
-	[PAXOS_A_DIVERGED] = { .type = NLA_U64 },
-	[PAXOS_A_HALTED] = { .type = NLA_U8 },
-	[PAXOS_A_SNAPSHOT] = { .type = NLA_U64 },
-	[PAXOS_A_DISK_ERROR] = { .type = NLA_U32 },
-	[PAXOS_A_UNSAVED] = { .type = NLA_U8 },
-	[PAXOS_A_MISSING] = { .type = NLA_STRING },
-	[PAXOS_A_FORGOT] = { .type = NLA_U64 },
-	[PAXOS_A_TWIN] = { .type = NLA_U32 },
-	[PAXOS_A_ENCRYPTION] = { .type = NLA_U8 },
-	[PAXOS_A_REMOVED] = { .type = NLA_U8 },
-	[PAXOS_A_AWAY] = { .type = NLA_U32 },
-};
-
-struct nla_policy name_member_policy[PAXOS_A_MEMBER_MAX + 1] = {
-	[PAXOS_A_MEMBER_ID] = { .type = NLA_U8 },
-	[PAXOS_A_MEMBER_ROLE] = { .type = NLA_U8 },
-	[PAXOS_A_MEMBER_ADDRESS] = { .minlen = 4, .maxlen = 16 },
-	[PAXOS_A_MEMBER_PORT] = { .type = NLA_U16 },
-	[PAXOS_A_MEMBER_SCOPE] = { .type = NLA_U32 },
-	[PAXOS_A_MEMBER_UP] = { .type = NLA_U8 },
-	[PAXOS_A_MEMBER_HEARD] = { .type = NLA_U32 },
-	[PAXOS_A_MEMBER_AGENT_HEARD] = { .type = NLA_U32 },
-	[PAXOS_A_MEMBER_RTT] = { .type = NLA_U32 },
-	[PAXOS_A_MEMBER_RESPONSE] = { .type = NLA_U32 },
-	[PAXOS_A_MEMBER_COMMIT] = { .type = NLA_U64 },
-	[PAXOS_A_MEMBER_DURABLE] = { .type = NLA_U64 },
-	[PAXOS_A_MEMBER_INCARNATION] = { .type = NLA_U64 },
-	[PAXOS_A_MEMBER_SUSPECTED] = { .type = NLA_U8 },
-	[PAXOS_A_MEMBER_CHECKSUM] = { .type = NLA_U64 },
-	[PAXOS_A_MEMBER_MARK] = { .type = NLA_U64 },
-	[PAXOS_A_MEMBER_SAME] = { .type = NLA_U64 },
-	[PAXOS_A_MEMBER_DIFFERS] = { .type = NLA_U64 },
-	[PAXOS_A_MEMBER_OTHER_KEY] = { .type = NLA_U32 },
-	[PAXOS_A_MEMBER_OTHER_MODE] = { .type = NLA_U32 },
-	[PAXOS_A_MEMBER_PATH] = { .type = NLA_U32 },
-	[PAXOS_A_MEMBER_NARROW] = { .type = NLA_U8 },
-	[PAXOS_A_MEMBER_LACKS] = { .type = NLA_U64 },
-	[PAXOS_A_MEMBER_GENERATION] = { .type = NLA_U32 },
-};
-
-struct nla_policy name_consumer_policy[PAXOS_A_CONSUMER_MAX + 1] = {
-	[PAXOS_A_CONSUMER_NAME] = { .type = NLA_STRING },
-	[PAXOS_A_CONSUMER_APPLIED] = { .type = NLA_U64 },
-	[PAXOS_A_CONSUMER_STALLED] = { .type = NLA_U32 },
-	[PAXOS_A_CONSUMER_STOPPED] = { .type = NLA_U32 },
-	[PAXOS_A_CONSUMER_AGREED] = { .type = NLA_U64 },
-	[PAXOS_A_CONSUMER_DIFFERS] = { .type = NLA_U8 },
-	[PAXOS_A_CONSUMER_RELOADS] = { .type = NLA_U32 },
-};
 
 /* What this tool sends, with the option that gives it. */
 static const char *const attributes[PAXOS_A_MAX + 1] = {
@@ -142,20 +45,6 @@ const char *name_member_attribute(unsigned int type)
 	return type <= PAXOS_A_MEMBER_MAX ? member_attributes[type] : NULL;
 }
 
-static uint64_t number_of(struct nlattr *attr)
-{
-	switch (nla_len(attr)) {
-	case 1:
-		return nla_get_u8(attr);
-	case 2:
-		return nla_get_u16(attr);
-	case 4:
-		return nla_get_u32(attr);
-	default:
-		return nla_get_u64(attr);
-	}
-}
-
 static void name_member_value(char *text, size_t size, struct nlattr *attr,
 			      struct nlattr *member)
 {
@@ -169,7 +58,7 @@ static void name_member_value(char *text, size_t size, struct nlattr *attr,
 		return;
 	id = attrs[PAXOS_A_MEMBER_ID];
 	n = snprintf(text, size, "%s of member %" PRIu64,
-		     member_attributes[type], id ? number_of(id) : 0);
+		     member_attributes[type], kernel_number(id).value);
 	if (type == PAXOS_A_MEMBER_ID || n < 0 || (size_t)n >= size)
 		return;
 	text += n;
@@ -181,9 +70,9 @@ static void name_member_value(char *text, size_t size, struct nlattr *attr,
 	} else if (type == PAXOS_A_MEMBER_PORT) {
 		snprintf(text, size, ": %u", ntohs(nla_get_u16(attr)));
 	} else if (type == PAXOS_A_MEMBER_ROLE) {
-		snprintf(text, size, ": %s", name_role(number_of(attr)));
+		snprintf(text, size, ": %s", name_role(kernel_number(attr).value));
 	} else {
-		snprintf(text, size, ": %" PRIu64, number_of(attr));
+		snprintf(text, size, ": %" PRIu64, kernel_number(attr).value);
 	}
 }
 
@@ -217,18 +106,18 @@ void name_value(char *text, size_t size, struct nlattr *attr,
 			snprintf(text, size, "%s", words);
 		else
 			snprintf(text, size, "member %" PRIu64,
-				 number_of(attrs[PAXOS_A_MEMBER_ID]));
+				 kernel_number(attrs[PAXOS_A_MEMBER_ID]).value);
 		return;
 	case PAXOS_A_DURABILITY:
 		snprintf(text, size, "%s: %s", words,
-			 name_durability(number_of(attr)));
+			 name_durability(kernel_number(attr).value));
 		return;
 	case PAXOS_A_TIMEOUT:
 		snprintf(text, size, "%s: %" PRIu64 " ms", words,
-			 number_of(attr));
+			 kernel_number(attr).value);
 		return;
 	}
-	snprintf(text, size, "%s: %" PRIu64, words, number_of(attr));
+	snprintf(text, size, "%s: %" PRIu64, words, kernel_number(attr).value);
 }
 
 #define LOOK_UP(table, number) \

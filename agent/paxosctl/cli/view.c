@@ -22,11 +22,11 @@ static void parse_address(struct nlattr *ip, struct nlattr *port,
 	} else if (nla_len(ip) == 16) {
 		address.in6.sin6_family = AF_INET6;
 		nla_memcpy(&address.in6.sin6_addr, ip, 16);
-		address.in6.sin6_scope_id = kernel_u32(scope).value;
+		address.in6.sin6_scope_id = kernel_number(scope).value;
 	} else {
 		return;
 	}
-	address_set_port(&address, ntohs(nla_get_u16(port)));
+	address_set_port(&address, ntohs(kernel_number(port).value));
 	address_name(&address, name);
 }
 
@@ -34,35 +34,35 @@ static int parse_member(struct nlattr *nest, struct member_view *member)
 {
 	struct nlattr *attrs[PAXOS_A_MEMBER_MAX + 1];
 
-	if (kernel_parse_member(nest, attrs) || !attrs[PAXOS_A_MEMBER_ID])
+	if (nla_parse_nested(attrs, PAXOS_A_MEMBER_MAX, nest, NULL) || !attrs[PAXOS_A_MEMBER_ID])
 		return -1;
 	memset(member, 0, sizeof(*member));
-	member->id = nla_get_u8(attrs[PAXOS_A_MEMBER_ID]);
-	member->role = kernel_u8(attrs[PAXOS_A_MEMBER_ROLE]).value;
+	member->id = kernel_number(attrs[PAXOS_A_MEMBER_ID]).value;
+	member->role = kernel_number(attrs[PAXOS_A_MEMBER_ROLE]).value;
 	parse_address(attrs[PAXOS_A_MEMBER_ADDRESS], attrs[PAXOS_A_MEMBER_PORT],
 		      attrs[PAXOS_A_MEMBER_SCOPE], member->address);
 	parse_address(attrs[PAXOS_A_MEMBER_SECOND_ADDRESS],
 		      attrs[PAXOS_A_MEMBER_SECOND_PORT], NULL, member->second);
-	member->link = kernel_u8(attrs[PAXOS_A_MEMBER_LINK]);
-	member->links_up = kernel_u8(attrs[PAXOS_A_MEMBER_LINKS_UP]).value;
-	member->up = kernel_u8(attrs[PAXOS_A_MEMBER_UP]);
-	member->heard = kernel_u32(attrs[PAXOS_A_MEMBER_HEARD]);
-	member->agent_heard = kernel_u32(attrs[PAXOS_A_MEMBER_AGENT_HEARD]);
-	member->rtt = kernel_u32(attrs[PAXOS_A_MEMBER_RTT]);
-	member->response = kernel_u32(attrs[PAXOS_A_MEMBER_RESPONSE]);
-	member->commit = kernel_u64(attrs[PAXOS_A_MEMBER_COMMIT]);
-	member->durable = kernel_u64(attrs[PAXOS_A_MEMBER_DURABLE]);
-	member->incarnation = kernel_u64(attrs[PAXOS_A_MEMBER_INCARNATION]);
-	member->generation = kernel_u32(attrs[PAXOS_A_MEMBER_GENERATION]).value;
-	member->suspected = kernel_u8(attrs[PAXOS_A_MEMBER_SUSPECTED]);
-	member->same = kernel_u64(attrs[PAXOS_A_MEMBER_SAME]);
-	member->differs = kernel_u64(attrs[PAXOS_A_MEMBER_DIFFERS]);
-	member->other_mode = kernel_u32(attrs[PAXOS_A_MEMBER_OTHER_MODE]);
-	member->other_key = kernel_u32(attrs[PAXOS_A_MEMBER_OTHER_KEY]);
-	member->path = kernel_u32(attrs[PAXOS_A_MEMBER_PATH]);
-	member->narrow = kernel_u8(attrs[PAXOS_A_MEMBER_NARROW]).value;
-	member->lacks = kernel_u64(attrs[PAXOS_A_MEMBER_LACKS]);
-	member->level = kernel_u8(attrs[PAXOS_A_MEMBER_LEVEL]);
+	member->link = kernel_number(attrs[PAXOS_A_MEMBER_LINK]);
+	member->links_up = kernel_number(attrs[PAXOS_A_MEMBER_LINKS_UP]).value;
+	member->up = kernel_number(attrs[PAXOS_A_MEMBER_UP]);
+	member->heard = kernel_number(attrs[PAXOS_A_MEMBER_HEARD]);
+	member->agent_heard = kernel_number(attrs[PAXOS_A_MEMBER_AGENT_HEARD]);
+	member->rtt = kernel_number(attrs[PAXOS_A_MEMBER_RTT]);
+	member->response = kernel_number(attrs[PAXOS_A_MEMBER_RESPONSE]);
+	member->commit = kernel_number(attrs[PAXOS_A_MEMBER_COMMIT]);
+	member->durable = kernel_number(attrs[PAXOS_A_MEMBER_DURABLE]);
+	member->incarnation = kernel_number(attrs[PAXOS_A_MEMBER_INCARNATION]);
+	member->generation = kernel_number(attrs[PAXOS_A_MEMBER_GENERATION]).value;
+	member->suspected = kernel_number(attrs[PAXOS_A_MEMBER_SUSPECTED]);
+	member->same = kernel_number(attrs[PAXOS_A_MEMBER_SAME]);
+	member->differs = kernel_number(attrs[PAXOS_A_MEMBER_DIFFERS]);
+	member->other_mode = kernel_number(attrs[PAXOS_A_MEMBER_OTHER_MODE]);
+	member->other_key = kernel_number(attrs[PAXOS_A_MEMBER_OTHER_KEY]);
+	member->path = kernel_number(attrs[PAXOS_A_MEMBER_PATH]);
+	member->narrow = kernel_number(attrs[PAXOS_A_MEMBER_NARROW]).value;
+	member->lacks = kernel_number(attrs[PAXOS_A_MEMBER_LACKS]);
+	member->level = kernel_number(attrs[PAXOS_A_MEMBER_LEVEL]);
 	if (attrs[PAXOS_A_MEMBER_BUILD])
 		nla_strlcpy(member->build, attrs[PAXOS_A_MEMBER_BUILD],
 			    sizeof(member->build));
@@ -73,18 +73,18 @@ static int parse_consumer(struct nlattr *nest, struct consumer_view *consumer)
 {
 	struct nlattr *attrs[PAXOS_A_CONSUMER_MAX + 1];
 
-	if (kernel_parse_consumer(nest, attrs) ||
+	if (nla_parse_nested(attrs, PAXOS_A_CONSUMER_MAX, nest, NULL) ||
 	    !attrs[PAXOS_A_CONSUMER_NAME])
 		return -1;
 	memset(consumer, 0, sizeof(*consumer));
 	nla_strlcpy(consumer->name, attrs[PAXOS_A_CONSUMER_NAME],
 		    sizeof(consumer->name));
-	consumer->applied = kernel_u64(attrs[PAXOS_A_CONSUMER_APPLIED]);
-	consumer->stalled = kernel_u32(attrs[PAXOS_A_CONSUMER_STALLED]);
-	consumer->stopped = kernel_u32(attrs[PAXOS_A_CONSUMER_STOPPED]);
-	consumer->agreed = kernel_u64(attrs[PAXOS_A_CONSUMER_AGREED]);
-	consumer->reloads = kernel_u32(attrs[PAXOS_A_CONSUMER_RELOADS]);
-	consumer->differs = kernel_u8(attrs[PAXOS_A_CONSUMER_DIFFERS]).value;
+	consumer->applied = kernel_number(attrs[PAXOS_A_CONSUMER_APPLIED]);
+	consumer->stalled = kernel_number(attrs[PAXOS_A_CONSUMER_STALLED]);
+	consumer->stopped = kernel_number(attrs[PAXOS_A_CONSUMER_STOPPED]);
+	consumer->agreed = kernel_number(attrs[PAXOS_A_CONSUMER_AGREED]);
+	consumer->reloads = kernel_number(attrs[PAXOS_A_CONSUMER_RELOADS]);
+	consumer->differs = kernel_number(attrs[PAXOS_A_CONSUMER_DIFFERS]).value;
 	return 0;
 }
 
@@ -97,60 +97,60 @@ int view_parse(struct nlmsghdr *message, struct group_view *view)
 	memset(view, 0, sizeof(*view));
 	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_GROUP])
 		return -1;
-	view->id = nla_get_u32(attrs[PAXOS_A_GROUP]);
-	if (attrs[PAXOS_A_CLUSTER])
+	view->id = kernel_number(attrs[PAXOS_A_GROUP]).value;
+	if (attrs[PAXOS_A_CLUSTER] && nla_len(attrs[PAXOS_A_CLUSTER]) >= PAXOS_CLUSTER_SIZE)
 		sodium_bin2hex(view->cluster, sizeof(view->cluster),
 			       nla_data(attrs[PAXOS_A_CLUSTER]),
 			       PAXOS_CLUSTER_SIZE);
-	view->self = kernel_u8(attrs[PAXOS_A_SELF]).value;
-	view->durability = kernel_u8(attrs[PAXOS_A_DURABILITY]).value;
-	view->state = kernel_u8(attrs[PAXOS_A_STATE]).value;
-	view->phase = kernel_u8(attrs[PAXOS_A_PHASE]).value;
-	view->wait = kernel_u8(attrs[PAXOS_A_WAIT]).value;
-	view->leader = kernel_u8(attrs[PAXOS_A_LEADER]).value;
-	view->epoch = kernel_u32(attrs[PAXOS_A_EPOCH]);
-	view->level = kernel_u8(attrs[PAXOS_A_LEVEL]);
-	view->encryption = kernel_u8(attrs[PAXOS_A_ENCRYPTION]);
-	view->q1 = kernel_u8(attrs[PAXOS_A_Q1]);
-	view->q2 = kernel_u8(attrs[PAXOS_A_Q2]);
-	view->window = kernel_u32(attrs[PAXOS_A_WINDOW]);
-	view->log_size = kernel_u32(attrs[PAXOS_A_LOG_SIZE]);
-	view->bytes = kernel_u32(attrs[PAXOS_A_BYTES]);
-	view->instance = kernel_u64(attrs[PAXOS_A_INSTANCE]);
-	view->incarnation = kernel_u64(attrs[PAXOS_A_INCARNATION]);
-	view->ballot = kernel_u64(attrs[PAXOS_A_BALLOT]);
-	view->promised = kernel_u64(attrs[PAXOS_A_PROMISED]);
-	view->slot = kernel_u64(attrs[PAXOS_A_SLOT]);
-	view->first = kernel_u64(attrs[PAXOS_A_FIRST]);
-	view->commit = kernel_u64(attrs[PAXOS_A_COMMIT]);
-	view->lsn = kernel_u64(attrs[PAXOS_A_LSN]);
-	view->durable = kernel_u64(attrs[PAXOS_A_DURABLE]);
-	view->pending = kernel_u32(attrs[PAXOS_A_PENDING]);
-	view->bytes_used = kernel_u32(attrs[PAXOS_A_BYTES_USED]);
-	view->up = kernel_u8(attrs[PAXOS_A_UP]);
-	view->agent = kernel_u32(attrs[PAXOS_A_AGENT]);
-	view->stalled = kernel_u32(attrs[PAXOS_A_STALLED]);
-	view->from = kernel_u8(attrs[PAXOS_A_FROM]);
-	view->goal = kernel_u64(attrs[PAXOS_A_GOAL]);
-	view->space_used = kernel_u64(attrs[PAXOS_A_SPACE_USED]);
-	view->space = kernel_u64(attrs[PAXOS_A_SPACE]);
-	view->space_first = kernel_u64(attrs[PAXOS_A_SPACE_FIRST]);
-	view->space_goes = kernel_u64(attrs[PAXOS_A_SPACE_GOES]);
-	view->space_held = kernel_u8(attrs[PAXOS_A_SPACE_HELD]);
-	view->snapshot = kernel_u64(attrs[PAXOS_A_SNAPSHOT]);
-	view->disk_error = kernel_u32(attrs[PAXOS_A_DISK_ERROR]);
-	view->unsaved = kernel_u8(attrs[PAXOS_A_UNSAVED]);
+	view->self = kernel_number(attrs[PAXOS_A_SELF]).value;
+	view->durability = kernel_number(attrs[PAXOS_A_DURABILITY]).value;
+	view->state = kernel_number(attrs[PAXOS_A_STATE]).value;
+	view->phase = kernel_number(attrs[PAXOS_A_PHASE]).value;
+	view->wait = kernel_number(attrs[PAXOS_A_WAIT]).value;
+	view->leader = kernel_number(attrs[PAXOS_A_LEADER]).value;
+	view->epoch = kernel_number(attrs[PAXOS_A_EPOCH]);
+	view->level = kernel_number(attrs[PAXOS_A_LEVEL]);
+	view->encryption = kernel_number(attrs[PAXOS_A_ENCRYPTION]);
+	view->q1 = kernel_number(attrs[PAXOS_A_Q1]);
+	view->q2 = kernel_number(attrs[PAXOS_A_Q2]);
+	view->window = kernel_number(attrs[PAXOS_A_WINDOW]);
+	view->log_size = kernel_number(attrs[PAXOS_A_LOG_SIZE]);
+	view->bytes = kernel_number(attrs[PAXOS_A_BYTES]);
+	view->instance = kernel_number(attrs[PAXOS_A_INSTANCE]);
+	view->incarnation = kernel_number(attrs[PAXOS_A_INCARNATION]);
+	view->ballot = kernel_number(attrs[PAXOS_A_BALLOT]);
+	view->promised = kernel_number(attrs[PAXOS_A_PROMISED]);
+	view->slot = kernel_number(attrs[PAXOS_A_SLOT]);
+	view->first = kernel_number(attrs[PAXOS_A_FIRST]);
+	view->commit = kernel_number(attrs[PAXOS_A_COMMIT]);
+	view->lsn = kernel_number(attrs[PAXOS_A_LSN]);
+	view->durable = kernel_number(attrs[PAXOS_A_DURABLE]);
+	view->pending = kernel_number(attrs[PAXOS_A_PENDING]);
+	view->bytes_used = kernel_number(attrs[PAXOS_A_BYTES_USED]);
+	view->up = kernel_number(attrs[PAXOS_A_UP]);
+	view->agent = kernel_number(attrs[PAXOS_A_AGENT]);
+	view->stalled = kernel_number(attrs[PAXOS_A_STALLED]);
+	view->from = kernel_number(attrs[PAXOS_A_FROM]);
+	view->goal = kernel_number(attrs[PAXOS_A_GOAL]);
+	view->space_used = kernel_number(attrs[PAXOS_A_SPACE_USED]);
+	view->space = kernel_number(attrs[PAXOS_A_SPACE]);
+	view->space_first = kernel_number(attrs[PAXOS_A_SPACE_FIRST]);
+	view->space_goes = kernel_number(attrs[PAXOS_A_SPACE_GOES]);
+	view->space_held = kernel_number(attrs[PAXOS_A_SPACE_HELD]);
+	view->snapshot = kernel_number(attrs[PAXOS_A_SNAPSHOT]);
+	view->disk_error = kernel_number(attrs[PAXOS_A_DISK_ERROR]);
+	view->unsaved = kernel_number(attrs[PAXOS_A_UNSAVED]);
 	if (attrs[PAXOS_A_MISSING])
 		nla_strlcpy(view->missing, attrs[PAXOS_A_MISSING],
 			    sizeof(view->missing));
-	view->trimmed = kernel_u64(attrs[PAXOS_A_TRIMMED]);
-	view->checksum = kernel_u64(attrs[PAXOS_A_CHECKSUM]);
-	view->diverged = kernel_u64(attrs[PAXOS_A_DIVERGED]);
-	view->halted = kernel_u8(attrs[PAXOS_A_HALTED]).value;
-	view->forgot = kernel_u64(attrs[PAXOS_A_FORGOT]);
-	view->removed = kernel_u8(attrs[PAXOS_A_REMOVED]);
-	view->twin = kernel_u32(attrs[PAXOS_A_TWIN]);
-	view->away = kernel_u32(attrs[PAXOS_A_AWAY]);
+	view->trimmed = kernel_number(attrs[PAXOS_A_TRIMMED]);
+	view->checksum = kernel_number(attrs[PAXOS_A_CHECKSUM]);
+	view->diverged = kernel_number(attrs[PAXOS_A_DIVERGED]);
+	view->halted = kernel_number(attrs[PAXOS_A_HALTED]).value;
+	view->forgot = kernel_number(attrs[PAXOS_A_FORGOT]);
+	view->removed = kernel_number(attrs[PAXOS_A_REMOVED]);
+	view->twin = kernel_number(attrs[PAXOS_A_TWIN]);
+	view->away = kernel_number(attrs[PAXOS_A_AWAY]);
 
 	attr = genlmsg_attrdata(header, 0);
 	left = genlmsg_attrlen(header, 0);

@@ -58,13 +58,13 @@ int entry_parse(struct nlmsghdr *message, struct entry *entry)
 	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_GROUP] ||
 	    !attrs[PAXOS_A_SLOT])
 		return -1;
-	entry->group = nla_get_u32(attrs[PAXOS_A_GROUP]);
-	entry->slot = nla_get_u64(attrs[PAXOS_A_SLOT]);
-	entry->ballot = kernel_u64(attrs[PAXOS_A_BALLOT]).value;
-	entry->kind = kernel_u8(attrs[PAXOS_A_KIND]).value;
-	entry->origin = kernel_u8(attrs[PAXOS_A_ORIGIN]).value;
-	entry->incarnation = kernel_u64(attrs[PAXOS_A_INCARNATION]).value;
-	entry->seq = kernel_u64(attrs[PAXOS_A_SEQ]).value;
+	entry->group = kernel_number(attrs[PAXOS_A_GROUP]).value;
+	entry->slot = kernel_number(attrs[PAXOS_A_SLOT]).value;
+	entry->ballot = kernel_number(attrs[PAXOS_A_BALLOT]).value;
+	entry->kind = kernel_number(attrs[PAXOS_A_KIND]).value;
+	entry->origin = kernel_number(attrs[PAXOS_A_ORIGIN]).value;
+	entry->incarnation = kernel_number(attrs[PAXOS_A_INCARNATION]).value;
+	entry->seq = kernel_number(attrs[PAXOS_A_SEQ]).value;
 	value = attrs[PAXOS_A_VALUE];
 	entry->value = value ? nla_data(value) : "";
 	entry->length = value ? nla_len(value) : 0;

@@ -29,15 +29,15 @@ static int take_outcome(struct nlmsghdr *message, void *arg)
 
 	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_OUTCOME])
 		return -1;
-	outcome->outcome = nla_get_u8(attrs[PAXOS_A_OUTCOME]);
-	outcome->slot = kernel_u64(attrs[PAXOS_A_SLOT]);
-	outcome->elapsed = kernel_u64(attrs[PAXOS_A_ELAPSED]);
-	outcome->accepted = kernel_u64(attrs[PAXOS_A_ACCEPTED]);
-	outcome->persisted = kernel_u64(attrs[PAXOS_A_PERSISTED]);
-	outcome->chosen = kernel_u64(attrs[PAXOS_A_CHOSEN]);
-	outcome->delivered = kernel_u64(attrs[PAXOS_A_DELIVERED]);
-	outcome->up = kernel_u8(attrs[PAXOS_A_UP]);
-	outcome->needed = kernel_u8(attrs[PAXOS_A_NEEDED]);
+	outcome->outcome = kernel_number(attrs[PAXOS_A_OUTCOME]).value;
+	outcome->slot = kernel_number(attrs[PAXOS_A_SLOT]);
+	outcome->elapsed = kernel_number(attrs[PAXOS_A_ELAPSED]);
+	outcome->accepted = kernel_number(attrs[PAXOS_A_ACCEPTED]);
+	outcome->persisted = kernel_number(attrs[PAXOS_A_PERSISTED]);
+	outcome->chosen = kernel_number(attrs[PAXOS_A_CHOSEN]);
+	outcome->delivered = kernel_number(attrs[PAXOS_A_DELIVERED]);
+	outcome->up = kernel_number(attrs[PAXOS_A_UP]);
+	outcome->needed = kernel_number(attrs[PAXOS_A_NEEDED]);
 	return 0;
 }
 

@@ -41,10 +41,10 @@ static int take_outcome(struct nlmsghdr *message, void *arg)
 
 	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_OUTCOME])
 		return -1;
-	change->outcome = nla_get_u8(attrs[PAXOS_A_OUTCOME]);
-	change->slot = kernel_u64(attrs[PAXOS_A_SLOT]);
-	change->elapsed = kernel_u64(attrs[PAXOS_A_ELAPSED]);
-	change->epoch = kernel_u32(attrs[PAXOS_A_EPOCH]);
+	change->outcome = kernel_number(attrs[PAXOS_A_OUTCOME]).value;
+	change->slot = kernel_number(attrs[PAXOS_A_SLOT]);
+	change->elapsed = kernel_number(attrs[PAXOS_A_ELAPSED]);
+	change->epoch = kernel_number(attrs[PAXOS_A_EPOCH]);
 	return 0;
 }
 

@@ -17,9 +17,9 @@ static unsigned int member_of(struct nlattr *nest)
 {
 	struct nlattr *attrs[PAXOS_A_MEMBER_MAX + 1];
 
-	if (!nest || kernel_parse_member(nest, attrs))
+	if (!nest || nla_parse_nested(attrs, PAXOS_A_MEMBER_MAX, nest, NULL))
 		return 0;
-	return kernel_u8(attrs[PAXOS_A_MEMBER_ID]).value;
+	return kernel_number(attrs[PAXOS_A_MEMBER_ID]).value;
 }
 
 int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
@@ -31,13 +31,13 @@ int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 
 	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_EVENT])
 		return -1;
-	leader = kernel_u8(attrs[PAXOS_A_LEADER]).value;
+	leader = kernel_number(attrs[PAXOS_A_LEADER]).value;
 	member = member_of(attrs[PAXOS_A_MEMBER]);
-	up = kernel_u8(attrs[PAXOS_A_UP]).value;
-	needed = kernel_u8(attrs[PAXOS_A_NEEDED]).value;
-	switch (nla_get_u8(attrs[PAXOS_A_EVENT])) {
+	up = kernel_number(attrs[PAXOS_A_UP]).value;
+	needed = kernel_number(attrs[PAXOS_A_NEEDED]).value;
+	switch (kernel_number(attrs[PAXOS_A_EVENT]).value) {
 	case PAXOS_NL_EVENT_LEADER:
-		print_ballot(word, kernel_u64(attrs[PAXOS_A_BALLOT]).value);
+		print_ballot(word, kernel_number(attrs[PAXOS_A_BALLOT]).value);
 		if (leader)
 			snprintf(text, EVENT_SIZE, "leader %u, ballot %s",
 				 leader, word);
@@ -67,7 +67,7 @@ int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 			 "the agent detached; this member cannot vote");
 		break;
 	case PAXOS_NL_EVENT_STALLED:
-		stalled = kernel_u32(attrs[PAXOS_A_STALLED]).value;
+		stalled = kernel_number(attrs[PAXOS_A_STALLED]).value;
 		snprintf(text, EVENT_SIZE,
 			 "the disk stalls: the oldest record has waited %s",
 			 print_duration(word, stalled * 1000000));
@@ -78,31 +78,31 @@ int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 	case PAXOS_NL_EVENT_BEHIND:
 		snprintf(text, EVENT_SIZE,
 			 "behind: the others no longer hold slot %" PRIu64,
-			 kernel_u64(attrs[PAXOS_A_SLOT]).value);
+			 kernel_number(attrs[PAXOS_A_SLOT]).value);
 		break;
 	case PAXOS_NL_EVENT_EPOCH:
 		snprintf(text, EVENT_SIZE, "epoch %u, after slot %" PRIu64,
-			 (unsigned int)kernel_u32(attrs[PAXOS_A_EPOCH]).value,
-			 kernel_u64(attrs[PAXOS_A_SLOT]).value);
+			 (unsigned int)kernel_number(attrs[PAXOS_A_EPOCH]).value,
+			 kernel_number(attrs[PAXOS_A_SLOT]).value);
 		break;
 	case PAXOS_NL_EVENT_SPACE:
 		snprintf(text, EVENT_SIZE,
 			 "the log nears its limit: when it is full, slots up to %" PRIu64
 			 " will be deleted, and member %" PRIu64 " does not have them",
-			 kernel_u64(attrs[PAXOS_A_SPACE_GOES]).value,
-			 kernel_u8(attrs[PAXOS_A_SPACE_HELD]).value);
+			 kernel_number(attrs[PAXOS_A_SPACE_GOES]).value,
+			 kernel_number(attrs[PAXOS_A_SPACE_HELD]).value);
 		break;
 	case PAXOS_NL_EVENT_DIVERGED:
-		self = kernel_u8(attrs[PAXOS_A_SELF]).value;
+		self = kernel_number(attrs[PAXOS_A_SELF]).value;
 		snprintf(text, EVENT_SIZE, "divergence at slot %" PRIu64
 			 ": members %u and %u differ",
-			 kernel_u64(attrs[PAXOS_A_SLOT]).value,
+			 kernel_number(attrs[PAXOS_A_SLOT]).value,
 			 self < member ? self : member,
 			 self < member ? member : self);
 		break;
 	case PAXOS_NL_EVENT_HALTED:
 		snprintf(text, EVENT_SIZE,
-			 kernel_u8(attrs[PAXOS_A_HALTED]).value ?
+			 kernel_number(attrs[PAXOS_A_HALTED]).value ?
 			 "this log differs from a majority's: nothing is applied here" :
 			 "values are applied here again");
 		break;
@@ -124,7 +124,7 @@ int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 		break;
 	default:
 		snprintf(text, EVENT_SIZE, "event %u, unknown to this paxosctl",
-			 nla_get_u8(attrs[PAXOS_A_EVENT]));
+			 (unsigned int)kernel_number(attrs[PAXOS_A_EVENT]).value);
 	}
 	return 0;
 }
@@ -136,36 +136,36 @@ static void json_event(struct nlattr **attrs, const struct timespec *now)
 
 	json_object(NULL);
 	json_number("time_ms", now->tv_sec * 1000ULL + now->tv_nsec / 1000000);
-	json_maybe("group", kernel_u32(attrs[PAXOS_A_GROUP]));
-	json_string("event", name_event(nla_get_u8(attrs[PAXOS_A_EVENT])));
+	json_maybe("group", kernel_number(attrs[PAXOS_A_GROUP]));
+	json_string("event", name_event(kernel_number(attrs[PAXOS_A_EVENT]).value));
 	if (attrs[PAXOS_A_LEADER])
-		json_number("leader", nla_get_u8(attrs[PAXOS_A_LEADER]));
+		json_number("leader", kernel_number(attrs[PAXOS_A_LEADER]).value);
 	if (attrs[PAXOS_A_BALLOT])
 		json_string("ballot",
 			    print_ballot(ballot,
-					 nla_get_u64(attrs[PAXOS_A_BALLOT])));
+					 kernel_number(attrs[PAXOS_A_BALLOT]).value));
 	if (attrs[PAXOS_A_EPOCH])
-		json_number("epoch", nla_get_u32(attrs[PAXOS_A_EPOCH]));
+		json_number("epoch", kernel_number(attrs[PAXOS_A_EPOCH]).value);
 	if (attrs[PAXOS_A_SLOT])
-		json_number("slot", nla_get_u64(attrs[PAXOS_A_SLOT]));
+		json_number("slot", kernel_number(attrs[PAXOS_A_SLOT]).value);
 	if (attrs[PAXOS_A_UP])
-		json_number("up", nla_get_u8(attrs[PAXOS_A_UP]));
+		json_number("up", kernel_number(attrs[PAXOS_A_UP]).value);
 	if (attrs[PAXOS_A_NEEDED])
-		json_number("needed", nla_get_u8(attrs[PAXOS_A_NEEDED]));
+		json_number("needed", kernel_number(attrs[PAXOS_A_NEEDED]).value);
 	if (attrs[PAXOS_A_STALLED])
-		json_number("stalled_ms", nla_get_u32(attrs[PAXOS_A_STALLED]));
+		json_number("stalled_ms", kernel_number(attrs[PAXOS_A_STALLED]).value);
 	if (member)
 		json_number("member", member);
 	if (attrs[PAXOS_A_SELF])
-		json_number("self", nla_get_u8(attrs[PAXOS_A_SELF]));
+		json_number("self", kernel_number(attrs[PAXOS_A_SELF]).value);
 	if (attrs[PAXOS_A_HALTED])
-		json_bool("halted", nla_get_u8(attrs[PAXOS_A_HALTED]));
+		json_bool("halted", kernel_number(attrs[PAXOS_A_HALTED]).value);
 	if (attrs[PAXOS_A_SPACE_GOES]) {
-		json_maybe("log_bytes", kernel_u64(attrs[PAXOS_A_SPACE_USED]));
-		json_maybe("log_space", kernel_u64(attrs[PAXOS_A_SPACE]));
-		json_maybe("log_first", kernel_u64(attrs[PAXOS_A_SPACE_FIRST]));
-		json_maybe("log_goes", kernel_u64(attrs[PAXOS_A_SPACE_GOES]));
-		json_maybe("log_held_by", kernel_u8(attrs[PAXOS_A_SPACE_HELD]));
+		json_maybe("log_bytes", kernel_number(attrs[PAXOS_A_SPACE_USED]));
+		json_maybe("log_space", kernel_number(attrs[PAXOS_A_SPACE]));
+		json_maybe("log_first", kernel_number(attrs[PAXOS_A_SPACE_FIRST]));
+		json_maybe("log_goes", kernel_number(attrs[PAXOS_A_SPACE_GOES]));
+		json_maybe("log_held_by", kernel_number(attrs[PAXOS_A_SPACE_HELD]));
 	}
 	json_end();
 }
@@ -192,7 +192,7 @@ static int take_event(struct nlmsghdr *message, void *arg)
 
 	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_GROUP])
 		return 0;
-	group = nla_get_u32(attrs[PAXOS_A_GROUP]);
+	group = kernel_number(attrs[PAXOS_A_GROUP]).value;
 	if (*wanted && *wanted != group)
 		return 0;
 	clock_gettime(CLOCK_REALTIME, &now);

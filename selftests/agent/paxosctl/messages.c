@@ -459,7 +459,7 @@ static void status_as_json_has_what_is_not_known_as_null(void **state)
 	nlmsg_free(message);
 }
 
-static void a_short_attribute_is_refused(void **state)
+static void a_short_attribute_is_not_read_beyond_its_end(void **state)
 {
 	struct nl_msg *message = new_message(PAXOS_CMD_GROUP_GET);
 	struct group_view view;
@@ -467,7 +467,12 @@ static void a_short_attribute_is_refused(void **state)
 	(void)state;
 	nla_put_u32(message, PAXOS_A_GROUP, GROUP);
 	nla_put_u8(message, PAXOS_A_BALLOT, 1);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), -1);
+	nla_put(message, PAXOS_A_COMMIT, 3, "abc");
+	nla_put_u8(message, PAXOS_A_CLUSTER, 1);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view.ballot.value, 1);
+	assert_false(view.commit.known);
+	assert_string_equal(view.cluster, "");
 	nlmsg_free(message);
 }
 
@@ -717,7 +722,7 @@ int test_messages(void)
 		TEST(status_names_another_key),
 		TEST(status_shows_a_divergence),
 		TEST(status_as_json_has_what_is_not_known_as_null),
-		TEST(a_short_attribute_is_refused),
+		TEST(a_short_attribute_is_not_read_beyond_its_end),
 		TEST(a_refusal_names_the_attribute),
 		TEST(a_truncated_refusal_is_survived),
 		TEST(entries_are_printed),
