@@ -16,7 +16,6 @@
  * digits of sequential nodes, and @bare and @reaped of deletes.
  */
 void bulk_start(struct request *request);
-void bulk_end(struct request *request);
 
 /* The first op that fails, and its @error; or NULL. */
 struct op *bulk_failure(const struct request *request, int32_t *error);

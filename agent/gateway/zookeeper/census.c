@@ -2,6 +2,7 @@
 #include "census.h"
 #include "feed.h"
 #include "look.h"
+#include "stats.h"
 
 /* @count: those that the scan has found so far, and the changes since its revision */
 static struct {
@@ -9,27 +10,21 @@ static struct {
 	struct store_call zxid;
 	enum { CENSUS_NONE, CENSUS_COUNTS, CENSUS_DONE } state;
 	int64_t count;
-	uint64_t shown;
 } census;
-
-uint64_t census_nodes(void)
-{
-	return __atomic_load_n(&census.shown, __ATOMIC_RELAXED);
-}
 
 void census_add(int nodes)
 {
 	census.count += nodes;
 	/* The first session will find the built-in nodes. */
 	if (census.state == CENSUS_DONE)
-		census.shown = census.count ?: LAYOUT_BUILTINS;
+		stats.nodes = census.count ?: LAYOUT_BUILTINS;
 }
 
 void census_forget(void)
 {
 	scan_stop(&census.scan);
 	census.state = CENSUS_NONE;
-	census.shown = 0;
+	stats.nodes = 0;
 }
 
 static void census_done(int error)

@@ -10,6 +10,8 @@
 struct request;
 
 void read_start(struct request *request);
+/* The same for the next slice of setWatches. */
+void read_restore(struct request *request);
 /* Sets the watches. */
 void read_finish(struct request *request);
 

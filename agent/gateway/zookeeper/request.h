@@ -63,7 +63,7 @@ struct verb {
 };
 
 #define VERBS 30
-/* The last one is for unknown opcodes. */
+/* In verbs.c. The last one is for unknown opcodes. */
 extern const struct verb verbs[VERBS];
 
 enum request_state {
@@ -135,6 +135,7 @@ struct request {
 			int64_t time;
 			uint64_t turn;
 			struct bulk *bulk;
+			struct arena *bulk_arena;
 			enum write_form form;
 			bool prepared, looked, raises;
 		} write;

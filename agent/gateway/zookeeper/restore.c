@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "client.h"
 #include "pace.h"
-#include "read.h"
 
 #define PLACES	   32	/* each has one read in flight */
 #define SMALL_MOST 8192	/* bytes; such a request does not wait for others */
@@ -31,8 +30,7 @@ void restore_decode(struct request *request, struct jute *in)
 	restore_advance(request);
 }
 
-/* Each op gets the index of its list as its number. False: the client was dropped. */
-static bool restore_slice(struct request *request)
+bool restore_slice(struct request *request)
 {
 	struct restore *restore = &request->restore;
 	struct op **last = &request->ops, *op;
@@ -58,12 +56,6 @@ static bool restore_slice(struct request *request)
 	if (restore->rest.failed)
 		client_drop(request->client, DROP_MALFORMED);
 	return !restore->rest.failed;
-}
-
-void restore_start(struct request *request)
-{
-	if (request->attempts || restore_slice(request))
-		read_start(request);
 }
 
 bool restore_enter(struct client *client)

@@ -33,8 +33,8 @@ enum restore_place { RESTORE_NONE, RESTORE_WAITS, RESTORE_RUNS };
 
 /* Take what follows the request's header in @in. */
 void restore_decode(struct request *request, struct jute *in);
-/* For struct verb: start the next slice. */
-void restore_start(struct request *request);
+/* Decode the next slice. An op's number is the index of its list. False: the client was dropped. */
+bool restore_slice(struct request *request);
 /* Has @client a place for a large request? If not, it is pumped when it has. */
 bool restore_enter(struct client *client);
 /* It gives up its place, or no longer waits for one. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "base/metrics.h"
 #include "base/say.h"
-#include "census.h"
 #include "gateway/refusal.h"
 #include "stats.h"
 
@@ -162,7 +161,7 @@ void stats_metrics(struct metrics_page *page, const struct wire_counters *counte
 		{ "nodes_reaped_total", "counter",
 		  "Containers and TTL nodes that this gateway has deleted.", &stats.reaped },
 	};
-	const uint64_t nodes = census_nodes();
+	const uint64_t nodes = stats_read(&stats.nodes);
 	unsigned int i;
 
 	(void)counters;

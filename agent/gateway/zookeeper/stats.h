@@ -42,6 +42,7 @@ enum drop {
  * @syncs: those of the @outstanding requests
  * @began: when the gateway started to serve
  * @opened, @expired: sessions that were created; attempts to resume one that does not exist
+ * @nodes: in the tree; 0: not counted yet
  * @resent, @full: writes that were sent again; that found the store full
  */
 struct stats {
@@ -51,7 +52,7 @@ struct stats {
 	uint64_t received, sent, outstanding, syncs;
 	uint64_t began;
 	uint64_t opened, expired;
-	uint64_t watches, events;
+	uint64_t nodes, watches, events;
 	uint64_t resent, full, reaped;
 	uint64_t drops[DROPS];
 };

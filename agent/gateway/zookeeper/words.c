@@ -3,7 +3,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include "base/say.h"
-#include "census.h"
 #include "client.h"
 #include "dump.h"
 #include "feed.h"
@@ -100,9 +99,9 @@ struct asked {
 
 static bool words_counted(const struct asked *asked)
 {
-	if (!census_nodes())
+	if (!stats.nodes)
 		feed_wake(asked->client);
-	return census_nodes();
+	return stats.nodes;
 }
 
 static bool words_listed(const struct asked *asked)
@@ -127,7 +126,7 @@ static bool words_server(const struct asked *asked, bool clients)
 	words_print(out, "Connections: %" PRIu64 "\nOutstanding: %" PRIu64 "\n",
 		    asked->wire->counters.connections, stats.outstanding);
 	words_print(out, "Zxid: 0x%" PRIx64 "\nMode: %s\nNode count: %" PRIu64 "\n",
-		    layout_zxid(feed_revision()), words_mode(asked->group), census_nodes());
+		    layout_zxid(feed_revision()), words_mode(asked->group), stats.nodes);
 	return true;
 }
 
@@ -198,7 +197,7 @@ static bool words_mntr(const struct asked *asked)
 		{ "packets_sent", stats.sent },
 		{ "num_alive_connections", asked->wire->counters.connections },
 		{ "outstanding_requests", stats.outstanding },
-		{ "znode_count", census_nodes() },
+		{ "znode_count", stats.nodes },
 		{ "watch_count", stats.watches },
 		{ "pending_syncs", stats.syncs },
 		{ "uptime", (gateway_now() - stats.began) / 1000 },

@@ -10,7 +10,6 @@
 #include "target.h"
 #include "window.h"
 
-#define CHAIN_MOST 128
 /*
  * A larger write takes several entries, so the next one would overtake it. Smaller ones
  * are overtaken only on a lossy or congested path, which breaks the chain.
@@ -24,12 +23,6 @@
 int64_t write_time(void)
 {
 	return clock_ms(CLOCK_REALTIME);
-}
-
-bool chain_takes(const struct chain *chain)
-{
-	return !chain->length ||
-	       (chain->open && !chain->broken && chain->length < CHAIN_MOST - chain->shrunk);
 }
 
 /* @request has left the chain. If it was not @applied, it has not raised the count. */

@@ -7,6 +7,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define CHAIN_MOST 128
+
 struct request;
 
 /**
@@ -28,7 +30,12 @@ struct chain {
 };
 
 /* May another write start now? */
-bool chain_takes(const struct chain *chain);
+static inline bool chain_takes(const struct chain *chain)
+{
+	return !chain->length ||
+	       (chain->open && !chain->broken && chain->length < CHAIN_MOST - chain->shrunk);
+}
+
 void write_start(struct request *request);
 /* The time of day in ms, for ctime and mtime. */
 int64_t write_time(void);

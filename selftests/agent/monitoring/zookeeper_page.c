@@ -4,13 +4,7 @@
 #include "gateway/metrics.h"
 #include "gateway/net/wire.h"
 #include "gateway/store/group.h"
-
-uint64_t __wrap_census_nodes(void);
-
-uint64_t __wrap_census_nodes(void)
-{
-	return 4;
-}
+#include "gateway/zookeeper/stats.h"
 
 int main(void)
 {
@@ -18,6 +12,7 @@ int main(void)
 		.counters = { .tls_expires = 1, .store_quota = 1, .store_measured = 1 },
 	};
 
+	stats.nodes = 4;
 	metrics_fill(stdout, &wire);
 	metrics_fill_identity(stdout, &(struct group){ .self = 1 });
 	return !!fflush(stdout);
