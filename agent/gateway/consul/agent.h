@@ -4,18 +4,12 @@
 
 /* This node's own services and checks, from the API and from files. */
 
-#include <jansson.h>
 #include <stddef.h>
 
 struct metrics_page;
 
 /* Read the service files, before the store is open. Returns NULL, or what is wrong. */
 const char *agent_configure(void);
-/*
- * The distinct tokens of the definitions in the last good reading: an array of strings, for the
- * loop's thread. It is borrowed, and a reload replaces it.
- */
-json_t *agent_file_tokens(void);
 /* 0, or an exit status with a sentence in @error. */
 int agent_start(char *error, size_t size);
 /* SIGHUP: read the files again. */

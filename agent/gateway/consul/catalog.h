@@ -31,6 +31,12 @@ bool catalog_may_node(const struct rights *rights, const char *name, enum level 
 /* The worst status among the checks of @service and of its node. */
 enum health catalog_health(const struct record *service);
 
+/* Call @each for the records of @node, which are all that its client mirrors. */
+void catalog_for_node(const char *node, void (*each)(const struct record *record, void *context),
+		      void *context);
+/* Of their revisions; above 0. */
+json_int_t catalog_digest(const char *node);
+
 /*
  * Validate what a client sent, and return a new record, or NULL with @fault. A service is named
  * by its field @name_field. A check's status is critical by default.

@@ -5,6 +5,7 @@
 #include "history.h"
 #include "mirror.h"
 #include "options.h"
+#include "reap.h"
 #include "stats.h"
 #include "topic.h"
 
@@ -102,6 +103,6 @@ void feed_start(void)
 		 paxos_string(LAYOUT_VALUE));
 	load.records.scan.purpose = READ_LATEST;
 	load.records.done = feed_loaded;
-	history_load();
+	history_load(reap_sessions);
 	feed_load(NULL);
 }

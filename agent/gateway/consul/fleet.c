@@ -16,40 +16,6 @@ struct renewal {
 	struct store_call keep;
 };
 
-void fleet_walk(const char *node, void (*each)(const struct record *record, void *context),
-		void *context)
-{
-	static const char *const singles[] = { LAYOUT_ALIVE, LAYOUT_COMMIT, LAYOUT_NODE };
-	const struct record *record;
-	unsigned int i;
-
-	for (i = 0; i < sizeof(singles) / sizeof(*singles); i++) {
-		record = mirror_get(KEY(singles[i], node, NULL));
-		if (record)
-			each(record, context);
-	}
-	mirror_for_each(record, KEY(LAYOUT_CHECK, node, ""))
-		each(record, context);
-	mirror_for_each(record, KEY(LAYOUT_SERVICE, node, ""))
-		each(record, context);
-}
-
-static void digest_add(const struct record *record, void *context)
-{
-	uint64_t *digest = context;
-
-	*digest = (*digest ^ record->mod) * 0x9e3779b97f4a7c15;
-	*digest ^= *digest >> 32;
-}
-
-json_int_t fleet_digest(const char *node)
-{
-	uint64_t digest = 0xcbf29ce484222325;
-
-	fleet_walk(node, digest_add, &digest);
-	return digest >> 1 ?: 1;
-}
-
 void fleet_check_request(const struct request *request, struct fault *fault)
 {
 	const char *node = request->rest;
@@ -84,7 +50,7 @@ void fleet_check_node(const struct request *request, struct fault *fault)
 static void renewal_reply(struct request *request, bool renewed)
 {
 	reply_json(request, 200,
-		   json_pack("{sI}", "Digest", renewed ? fleet_digest(request->rest) : 0));
+		   json_pack("{sI}", "Digest", renewed ? catalog_digest(request->rest) : 0));
 }
 
 static void renewal_kept(struct store_call *keep, const struct paxos_result *result)

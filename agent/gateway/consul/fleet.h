@@ -33,14 +33,6 @@
 #define FLEET_DENIED "Permission denied: this endpoint is only for paxos-consul itself"
 #define FLEET_BODY_MOST (2 << 20)
 
-struct record;
-
-/* Call @each for the records that a client mirrors. */
-void fleet_walk(const char *node, void (*each)(const struct record *record, void *context),
-		void *context);
-/* Of their revisions; above 0. */
-json_int_t fleet_digest(const char *node);
-
 /* For the two routes of a node. Both set @fault if it may not be used. */
 void fleet_check_request(const struct request *request, struct fault *fault);
 void fleet_check_node(const struct request *request, struct fault *fault);

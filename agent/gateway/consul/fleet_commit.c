@@ -175,7 +175,7 @@ static bool commit_admit(struct commit *commit)
 	fleet_check_node(request, fault);
 	commit_authorize(request, fault);
 	commit->stale = json_integer_value(json_object_get(request->json, "Digest")) !=
-			fleet_digest(request->rest);
+			catalog_digest(request->rest);
 	if (fault->code || commit->stale || !json_object_size(changes))
 		return false;
 	if (!json_object_get(changes, node) && !mirror_get(node))
@@ -227,13 +227,13 @@ static void commit_reply(const struct commit *commit)
 	json_t *records = json_object(), *value;
 
 	if (commit->stale) {
-		fleet_walk(request->rest, add_record, &records);
+		catalog_for_node(request->rest, add_record, &records);
 	} else {
 		catalog_set(&records, key, show_record(mirror_get(key)));
 		json_object_foreach(changes_of(request), key, value)
 			catalog_set(&records, key, show_record(mirror_get(key)));
 	}
-	reply_json(request, 200, json_pack("{sI,sb,so}", "Digest", fleet_digest(request->rest),
+	reply_json(request, 200, json_pack("{sI,sb,so}", "Digest", catalog_digest(request->rest),
 					   "Whole", commit->stale, "Records", records));
 }
 
@@ -248,7 +248,7 @@ static void commit_done(struct update *update)
 			.op = PAXOS_OP_GRANT, .ttl = commit->wanted,
 		}, commit_granted);
 	if (commit->lease)
-		session_revoke(update->fault.code || commit->stale ? commit->lease : commit->replaces);
+		lease_revoke(update->fault.code || commit->stale ? commit->lease : commit->replaces);
 	if (update->fault.code)
 		reply_fault(commit->request, &update->fault);
 	else

@@ -4,9 +4,7 @@
 #include "gateway/net/timer.h"
 #include "gateway/store/consistency.h"
 #include "history.h"
-#include "layout.h"
 #include "options.h"
-#include "reap.h"
 #include "topic.h"
 
 /* The answer to @local comes even without a quorum, but only @latest is certain. */
@@ -15,6 +13,7 @@ static struct {
 	struct timer again, grace;
 	uint64_t start;
 	bool settled;
+	void (*when_settled)(void);
 } history;
 
 bool history_inherited(uint64_t revision)
@@ -36,13 +35,13 @@ static void history_settle(struct timer *timer)
 {
 	(void)timer;
 	history.settled = true;
-	reap_consider_all(LAYOUT_SESSION);
+	history.when_settled();
 }
 
 static void history_retry(struct timer *timer)
 {
 	(void)timer;
-	history_load();
+	history_load(history.when_settled);
 }
 
 static void history_take(struct store_call *ask, const struct paxos_result *result)
@@ -66,8 +65,9 @@ static void history_ask(struct store_call *ask, enum read_purpose purpose)
 		store_read(consul->store, ask, purpose, &get, history_take);
 }
 
-void history_load(void)
+void history_load(void (*when_settled)(void))
 {
+	history.when_settled = when_settled;
 	history_ask(&history.local, READ_REPLICA);
 	history_ask(&history.latest, READ_LATEST);
 }

@@ -10,8 +10,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Read that key. Call it before the mirror is read. */
-void history_load(void);
+/* Read that key. Call it before the mirror is read. For @when_settled, see history_settled(). */
+void history_load(void (*when_settled)(void));
 
 bool history_inherited(uint64_t revision);
 /* The index that clients get for @revision: above all of the former cluster's. 0 stays 0. */

@@ -15,20 +15,6 @@
 #define LABEL_MOST 63
 #define META_MOST  (16 << 10)
 
-#define DEAD_CLIENT_TIMEOUT (72 * 3600 * 1000)
-#define SIZE_MOST	    (512 << 10)
-
-struct options options = {
-	.datacenter = OPTIONS_DATACENTER,
-	.domain = "consul",
-	.node_timeout = 10000,
-	.dead_client_timeout = DEAD_CLIENT_TIMEOUT,
-	.min_session_ttl = 10000,
-	.value_size = SIZE_MOST,
-	.txn_size = SIZE_MOST,
-	.services = OPTIONS_SERVICES,
-};
-
 static bool dns_off;
 
 /* A name for DNS; a final dot is dropped. */
@@ -246,8 +232,8 @@ static const char *member_setting(const struct settings *settings)
 	       settings->client_ca[0] ? "ClientCA" :
 	       settings->snapshot ? "AllowSnapshot" :
 	       settings->txn_ops ? "MaxTxnOps" :
-	       options.txn_size != SIZE_MOST ? "MaxTxnSize" :
-	       options.value_size != SIZE_MOST ? "MaxValueSize" :
+	       options.txn_size != OPTIONS_SIZE ? "MaxTxnSize" :
+	       options.value_size != OPTIONS_SIZE ? "MaxValueSize" :
 	       options.acl ? "ACLDefaultPolicy" :
 	       settings->tokens ? "TokenFile or ReadOnlyTokenFile" :
 	       options.dead_client_timeout != DEAD_CLIENT_TIMEOUT ? "DeadClientTimeout" :

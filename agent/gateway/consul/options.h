@@ -58,6 +58,9 @@ struct options {
 #define NODE_TIMEOUT_LEAST 100
 #define NODE_TIMEOUT_MOST  3600000
 
+#define DEAD_CLIENT_TIMEOUT (72 * 3600 * 1000)
+#define OPTIONS_SIZE	    (512 << 10)
+
 #define OPTIONS_DATACENTER "dc1"
 #define OPTIONS_SERVICES "/etc/paxos/consul.d"
 #define OPTIONS_KEYS	 40

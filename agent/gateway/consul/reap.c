@@ -132,12 +132,17 @@ static void reap_consider(const struct record *record)
 		reap_schedule();
 }
 
-void reap_consider_all(const char *prefix)
+static void reap_consider_all(const char *prefix)
 {
 	const struct record *record;
 
 	mirror_for_each(record, prefix)
 		reap_consider(record);
+}
+
+void reap_sessions(void)
+{
+	reap_consider_all(LAYOUT_SESSION);
 }
 
 static void reap_changed(const struct record *was, const struct record *is, uint64_t revision)

@@ -8,7 +8,7 @@
  * Every gateway does this, so any one is enough.
  */
 void reap_start(void);
-/* Records below @prefix may have become overdue without a change. */
-void reap_consider_all(const char *prefix);
+/* Sessions may have become overdue without a change. */
+void reap_sessions(void);
 
 #endif

@@ -25,6 +25,15 @@ void reply_head(const struct request *request, unsigned int code, const char *ty
 	stats.answers[code / 100]++;
 }
 
+void request_release(struct request *request)
+{
+	void (*ended)(struct request *request) = request->ended;
+
+	request->ended = NULL;
+	if (ended)
+		ended(request);
+}
+
 void reply_end(struct request *request)
 {
 	request_release(request);

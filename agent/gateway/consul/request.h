@@ -76,7 +76,7 @@ extern const struct route kv_routes[], txn_routes[], session_routes[], catalog_r
 	health_routes[], status_routes[], agent_routes[], snapshot_routes[], acl_routes[],
 	fleet_routes[];
 
-/* Begin a request and pass it to route_request(), with its whole path in @rest. */
+/* intake.c: begin a request and pass it to route_request(), with its whole path in @rest. */
 void request_begin(struct http1 *http1, struct bytes body);
 /* Call its @ended now, instead of at the end. */
 void request_release(struct request *request);

@@ -32,19 +32,6 @@ bool session_valid(const struct record *session)
 	return session && !history_inherited(session->create);
 }
 
-bool session_needs(const struct record *session, const char *check_id)
-{
-	return json_object_get(json_object_get(session->json, "Needs"), check_id);
-}
-
-void session_revoke(uint64_t lease)
-{
-	if (lease)
-		store_tell(consul->store, &(struct paxos_request){
-			.op = PAXOS_OP_REVOKE, .lease = lease,
-		});
-}
-
 static json_t *session_show(const struct record *session)
 {
 	json_t *json = json_copy(session->json);

@@ -15,12 +15,9 @@ void session_create(struct request *request);
 
 /* Consul's error if @id is not a UUID; otherwise NULL. */
 const char *session_malformed(const char *id);
-bool session_needs(const struct record *session, const char *check_id);
 /* May @session, which may be NULL, be renewed and take locks? */
 bool session_valid(const struct record *session);
 /* Has its TTL run out? An inherited one without a TTL expires, too. */
 bool session_expired(const struct record *session);
-/* Free the lease of a session that does not exist. It may be 0. */
-void session_revoke(uint64_t lease);
 
 #endif

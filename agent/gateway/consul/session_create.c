@@ -154,7 +154,7 @@ static void creation_done(struct update *update)
 	const struct creation *creation = (struct creation *)update;
 
 	if (update->fault.code) {
-		session_revoke(creation->lease);
+		lease_revoke(creation->lease);
 		reply_fault(creation->request, &update->fault);
 	} else {
 		reply_json(creation->request, 200, json_pack("{ss}", "ID", creation->id));

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "agent.h"
 #include "base/metrics.h"
-#include "dns.h"
 #include "mirror.h"
 #include "stats.h"
 
@@ -68,6 +66,4 @@ void stats_metrics(struct metrics_page *page, const struct wire_counters *counte
 	metrics_single(page, "catalog_reloads_total", "counter",
 		       "Times the catalog was read again after a compaction or restore.",
 		       stats.reloads);
-	agent_metrics(page);
-	dns_metrics(page);
 }

@@ -5,7 +5,6 @@
 #include "gateway/store/consistency.h"
 #include "lock.h"
 #include "options.h"
-#include "session.h"
 #include "stats.h"
 #include "update.h"
 
@@ -68,7 +67,8 @@ static void update_end_sessions(struct update *update, const struct record *chec
 	mirror_for_each(session, KEY(BY_NODE, update->node, "")) {
 		if (update->unfinished)
 			break;
-		if (!check || session_needs(session, record_text(check, "CheckID")))
+		if (!check || json_object_get(json_object_get(session->json, "Needs"),
+					      record_text(check, "CheckID")))
 			update_end_session(update, record_text(session, "ID"));
 	}
 }
@@ -199,13 +199,21 @@ static void update_add_sessions(struct update *update)
 	}
 }
 
+void lease_revoke(uint64_t lease)
+{
+	if (lease)
+		store_tell(consul->store, &(struct paxos_request){
+			.op = PAXOS_OP_REVOKE, .lease = lease,
+		});
+}
+
 static void update_revoke(struct update *update)
 {
 	const char *id;
 	json_t *lease;
 
 	json_object_foreach(update->ended, id, lease) {
-		session_revoke(json_integer_value(lease));
+		lease_revoke(json_integer_value(lease));
 		json_integer_set(lease, 0);
 	}
 }

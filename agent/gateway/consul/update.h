@@ -78,5 +78,7 @@ bool update_economizes(struct update *update);
 bool update_pauses(struct update *update);
 /* End the session @id if it exists, and release its locks. */
 void update_end_session(struct update *update, const char *id);
+/* Free the lease of a session that does not exist. It may be 0. */
+void lease_revoke(uint64_t lease);
 
 #endif

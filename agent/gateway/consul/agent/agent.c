@@ -22,12 +22,8 @@ struct reload {
 	char error[FILES_ERROR];
 };
 
-/*
- * @reading: the last good one (files.h). @again: it changed while @update was under way.
- * @early: SIGHUP came before the start.
- */
+/* @again: the files changed while @update was under way. @early: SIGHUP came before the start. */
 static struct {
-	json_t *reading;
 	struct worker *worker;
 	struct update update;
 	struct timer retry;
@@ -36,7 +32,7 @@ static struct {
 
 static void plan_files(struct update *update)
 {
-	install_files(update, json_object_get(files.reading, "Records"));
+	install_files(update, json_object_get(files_current, "Records"));
 }
 
 static void apply(struct timer *timer);
@@ -102,8 +98,8 @@ static void reload_done(struct job *job)
 	} else if (!reload->reading) {
 		refuse_reload(reload->request, 500, reload->error);
 	} else {
-		json_decref(files.reading);
-		files.reading = json_incref(reload->reading);
+		json_decref(files_current);
+		files_current = json_incref(reload->reading);
 		if (reload->new_commands)
 			checks_restart_probe();
 		say_notice("reloaded the service files");
@@ -153,15 +149,10 @@ const char *agent_configure(void)
 {
 	static char error[FILES_ERROR];
 
-	files.reading = files_read(error);
-	if (!files.reading || !commands_load(text_of(files.reading, "Scripts"), error))
+	files_current = files_read(error);
+	if (!files_current || !commands_load(text_of(files_current, "Scripts"), error))
 		return error;
 	return NULL;
-}
-
-json_t *agent_file_tokens(void)
-{
-	return json_object_get(files.reading, "Tokens");
 }
 
 int agent_start(char *error, size_t size)

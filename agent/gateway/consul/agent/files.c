@@ -27,6 +27,8 @@ struct reading {
 	struct fault fault;
 };
 
+json_t *files_current;
+
 static bool has_suffix(const char *name, const char *suffix)
 {
 	return !strcasecmp(strrchr(name, '.') ?: "", suffix);

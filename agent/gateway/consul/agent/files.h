@@ -15,6 +15,8 @@
  *	Scripts		the names of the files that have script checks, each followed by a slash
  */
 json_t *files_read(char error[FILES_ERROR]);
+/* The last good reading, for the loop's thread. agent.c replaces it on a reload. */
+extern json_t *files_current;
 /*
  * Read such @scripts again, which only root or the caller's user may be able to change. Returns a
  * new object with the Args of each script by its check's ID, or NULL with @error.

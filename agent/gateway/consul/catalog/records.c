@@ -67,26 +67,36 @@ enum health catalog_health(const struct record *service)
 	return worst_check(node, record_text(service, "ID"), worst_check(node, "", HEALTH_PASSING));
 }
 
-void catalog_delete_service(struct update *update, const char *node, const char *id)
+void catalog_for_node(const char *node, void (*each)(const struct record *record, void *context),
+		      void *context)
 {
-	const struct record *check;
+	static const char *const singles[] = { LAYOUT_ALIVE, LAYOUT_COMMIT, LAYOUT_NODE };
+	const struct record *record;
+	unsigned int i;
 
-	/* That would select the checks of the node. */
-	if (!*id)
-		return;
-	update_delete(update, KEY(LAYOUT_SERVICE, node, id));
-	for_each_check(check, node, id)
-		update_delete(update, check->key);
+	for (i = 0; i < sizeof(singles) / sizeof(*singles); i++) {
+		record = mirror_get(KEY(singles[i], node, NULL));
+		if (record)
+			each(record, context);
+	}
+	mirror_for_each(record, KEY(LAYOUT_CHECK, node, ""))
+		each(record, context);
+	mirror_for_each(record, KEY(LAYOUT_SERVICE, node, ""))
+		each(record, context);
 }
 
-void catalog_delete_node(struct update *update, const char *node)
+static void digest_add(const struct record *record, void *context)
 {
-	const struct record *record;
+	uint64_t *digest = context;
 
-	update_delete(update, KEY(LAYOUT_NODE, node, NULL));
-	update_delete(update, KEY(LAYOUT_COMMIT, node, NULL));
-	mirror_for_each(record, KEY(LAYOUT_SERVICE, node, ""))
-		update_delete(update, record->key);
-	mirror_for_each(record, KEY(LAYOUT_CHECK, node, ""))
-		update_delete(update, record->key);
+	*digest = (*digest ^ record->mod) * 0x9e3779b97f4a7c15;
+	*digest ^= *digest >> 32;
+}
+
+json_int_t catalog_digest(const char *node)
+{
+	uint64_t digest = 0xcbf29ce484222325;
+
+	catalog_for_node(node, digest_add, &digest);
+	return digest >> 1 ?: 1;
 }

@@ -1,7 +1,31 @@
 // SPDX-License-Identifier: GPL-2.0
-/* /v1/catalog/register and deregister. */
+/* Adds and deletes records: /v1/catalog/register and deregister. */
 #include "gateway/consul/options.h"
 #include "internal.h"
+
+void catalog_delete_service(struct update *update, const char *node, const char *id)
+{
+	const struct record *check;
+
+	/* That would select the checks of the node. */
+	if (!*id)
+		return;
+	update_delete(update, KEY(LAYOUT_SERVICE, node, id));
+	for_each_check(check, node, id)
+		update_delete(update, check->key);
+}
+
+void catalog_delete_node(struct update *update, const char *node)
+{
+	const struct record *record;
+
+	update_delete(update, KEY(LAYOUT_NODE, node, NULL));
+	update_delete(update, KEY(LAYOUT_COMMIT, node, NULL));
+	mirror_for_each(record, KEY(LAYOUT_SERVICE, node, ""))
+		update_delete(update, record->key);
+	mirror_for_each(record, KEY(LAYOUT_CHECK, node, ""))
+		update_delete(update, record->key);
+}
 
 /* Takes over @record. What an agent has registered remains the agent's. */
 static void put(struct update *update, const char *key, json_t *record)

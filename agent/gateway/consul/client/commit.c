@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The updates of a node take turns, so there is one commit at a time. Nothing else feeds the mirror. */
-#include "gateway/consul/agent.h"
+#include "gateway/consul/agent/files.h"
 #include "gateway/consul/catalog/internal.h"
 #include "gateway/consul/fleet.h"
 #include "remote.h"
@@ -102,7 +102,7 @@ static json_t *commit_tokens(const struct update *update)
 	json_t *tokens = json_pack("[s?]", update->request ? request_option(update->request, "token") :
 							      options.default_token);
 
-	json_array_extend(tokens, agent_file_tokens());
+	json_array_extend(tokens, json_object_get(files_current, "Tokens"));
 	return tokens;
 }
 
@@ -113,7 +113,7 @@ void commit_send(struct update *update, void (*done)(struct update *update, bool
 	commit.remote = (struct remote){ .done = commit_answered, .patience = PATIENCE };
 	remote_send_node(&commit.remote, FLEET_COMMIT,
 			 json_pack("{sI,so,so}",
-				   "Digest", commit.loaded ? fleet_digest(options.node) : 0,
+				   "Digest", commit.loaded ? catalog_digest(options.node) : 0,
 				   "Changes", commit_changes(&update->batch),
 				   "Tokens", commit_tokens(update)));
 }

@@ -127,7 +127,7 @@ static void renewal_answered(struct remote *remote, const char *failure)
 	renewal.last.code = 0;
 	renewal.renewed = digest;
 	renewal_report(&fault);
-	if (!stats.alive || digest != fleet_digest(options.node))
+	if (!stats.alive || digest != catalog_digest(options.node))
 		renewal_sync();
 	/* Hosts that have started together drift apart. */
 	timer_set(&renewal.timer, period - randombytes_uniform(period / 10), renewal_send);
