@@ -11,6 +11,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* jansson has functions of these names. The linker would give ours to paxos-consul. */
+#define json_array	json_write_array
+#define json_null	json_write_null
+#define json_object	json_write_object
+#define json_string	json_write_string
+
 /* Receives the text. It goes to standard output unless the program defines this. */
 void json_output(const void *bytes, size_t length);
 
