@@ -255,7 +255,7 @@ in_memory_a_host_keeps_its_id_across_reboots() {
 		power_off "$i"
 		[ "$i" = 1 ] || tcp add 2
 		begin "$i"
-		# Nobody answers at first. It gets no other id meanwhile.
+		# Nobody answers at first.
 		if [ "$i" = 2 ]; then
 			until_true grep 'member 2 waits for a new generation' "$PAXOS_RUN/2.log"
 			tcp del 2
@@ -284,19 +284,6 @@ a_host_that_joins_unanswered_takes_no_part_without_a_generation() {
 	until_true all_vote 3
 	[ "$(generation_of 3 1)" -gt 0 ]
 	until_true holds 3 key kept
-}
-
-below_level_5_a_host_joins_without_tcp() {
-	cluster down
-	cluster up 1 --set FeatureLevel=4
-	lead 1
-	tcp add 1
-	cluster grow
-	until_true grep 'member 2 takes no part until' "$PAXOS_RUN/2.log"
-	on 2 paxosctl status | grep 'waiting to be added'
-	on 1 paxosctl member add 2 10.77.0.2:7400
-	on 1 paxosctl member promote 2
-	until_true all_vote 2 2
 }
 
 three_hosts_have_a_small_log() {
@@ -367,6 +354,5 @@ else
 		with_autoreplace_it_returns_by_itself \
 		without_an_answer_no_log_is_created \
 		in_memory_a_host_keeps_its_id_across_reboots \
-		a_host_that_joins_unanswered_takes_no_part_without_a_generation \
-		below_level_5_a_host_joins_without_tcp
+		a_host_that_joins_unanswered_takes_no_part_without_a_generation
 fi

@@ -26,10 +26,8 @@ play() {
 }
 
 a_recording_does_not_revive_a_member() {
-	# Host 1 stays the leader, the tests turn encryption on, and only below level 5 do
-	# heartbeats ask for a new id.
-	cluster up 3 --durability memory --set AutoReplace=yes --set Election=no \
-		--set FeatureLevel=4 --set Encryption=no
+	# Host 1 stays the leader, and the tests turn encryption on.
+	cluster up 3 --durability memory --set AutoReplace=yes --set Election=no --set Encryption=no
 	lead 1
 	until_true hears 1 3
 	until_true hears 3 1
@@ -41,24 +39,6 @@ a_recording_does_not_revive_a_member() {
 	until_true hears 1 2
 	play 10.77.0.3
 	not hears 1 3
-}
-
-a_recording_does_not_get_an_address_added() {
-	cluster kill --agent 2
-	cluster cut 1 3
-	ip -n paxos-3 rule add ipproto 6 prohibit
-	start_lost
-	on 2 tape record 10.77.0.2 10.77.0.3 10 >"$work/tape"
-	cluster kill 3
-	cluster heal
-	ip -n paxos-net link set port3 up
-	ip -n paxos-3 address add 10.77.0.13/24 dev eth0
-	cluster start 2
-	until_true is 1 up 2
-	leads 1
-	play 10.77.0.13
-	on 1 paxosctl propose 'after any change'
-	is 1 epoch 2
 }
 
 a_reload_that_would_cut_a_member_off_is_refused() {
@@ -95,11 +75,12 @@ both_sides_name_a_member_that_is_refused() {
 	cluster start 2
 }
 
-a_host_that_answers_is_added_with_encryption() {
+a_host_that_lost_its_memory_returns_with_encryption() {
 	set_key 3 Encryption yes
 	start_lost
-	until_true is 3 self 4
-	until_true is 1 voters 3
+	until_true grep 'this host is generation' "$PAXOS_RUN/3.log"
+	until_true on 1 paxosctl member promote 3
+	until_true is 3 voters 3
 	on 3 paxosctl propose 'by who forgot'
 	is 3 encrypted true
 	same_logs 1 2 3
@@ -107,7 +88,6 @@ a_host_that_answers_is_added_with_encryption() {
 
 run_tests \
 	a_recording_does_not_revive_a_member \
-	a_recording_does_not_get_an_address_added \
 	a_reload_that_would_cut_a_member_off_is_refused \
 	both_sides_name_a_member_that_is_refused \
-	a_host_that_answers_is_added_with_encryption
+	a_host_that_lost_its_memory_returns_with_encryption

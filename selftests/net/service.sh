@@ -78,7 +78,7 @@ what_only_a_person_mends_ends_with_another_status_than_what_may_go_by() {
 }
 
 # Without a leader, it gets none.
-waiting_for_a_new_id_does_not_hold_up_the_boot() {
+waiting_for_a_generation_does_not_hold_up_the_boot() {
 	cluster down
 	cluster up 2 --durability memory --set AutoReplace=yes --set Election=no \
 		--set FeatureLevel=0
@@ -139,6 +139,6 @@ run_tests \
 	ready_is_said_once_the_member_takes_part \
 	who_cannot_take_part_never_says_that_it_is_ready \
 	what_only_a_person_mends_ends_with_another_status_than_what_may_go_by \
-	waiting_for_a_new_id_does_not_hold_up_the_boot \
+	waiting_for_a_generation_does_not_hold_up_the_boot \
 	nor_does_paxos_dlm_without_a_group \
 	exit_statuses_of_the_gateways

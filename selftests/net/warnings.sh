@@ -36,9 +36,8 @@ put() { head -c 30000 /dev/zero | ctl kv put -t 60s "$1" >/dev/null; }
 
 measuring_does_not_open_the_store() {
 	need setpriv
-	# Member ids run out only below level 5.
 	cluster up 1 --set LogSpace=16M --set Memory=8M \
-		--set "Metrics=$work/1.prom" --set FeatureLevel=4
+		--set "Metrics=$work/1.prom"
 	cluster kill 1
 	mv "$STATE" "$work/state"
 	mkdir "$STATE"
@@ -98,14 +97,9 @@ a_stopped_agent_is_not_fine_and_does_not_hang_the_status() {
 	return "$code"
 }
 
-spend_id() {
-	ctl member add -t 60s "$1" "10.77.0.$1:7400"
-	ctl member remove -t 60s "$1"
-} >/dev/null
-
 member_ids_warn_also_after_a_reboot() {
-	local id text='81 % of the member ids are used .52 of 64.*new cluster'
-	for id in {2..52}; do spend_id "$id"; done
+	local id text='81 % of the member ids are used .52 of 64.*remove members'
+	for id in {2..52}; do ctl member add -t 60s "$id" "10.77.0.$id:7400" >/dev/null; done
 	warns member_ids "$text"
 	metric member_ids 52
 	cluster kill 1
@@ -123,13 +117,6 @@ a_new_cluster_has_all_ids_again() {
 	cluster start 1
 	until_true metric member_ids 1
 	until_true leads 1
-	spend_id 2
-}
-
-from_level_5_former_members_do_not_count() {
-	until_true metric member_ids 2
-	ctl level -t 60s 5
-	until_true metric member_ids 1
 	rolling_reboot 1
 }
 
@@ -142,5 +129,4 @@ run_tests \
 	history_counts_only_if_it_is_kept \
 	a_stopped_agent_is_not_fine_and_does_not_hang_the_status \
 	member_ids_warn_also_after_a_reboot \
-	a_new_cluster_has_all_ids_again \
-	from_level_5_former_members_do_not_count
+	a_new_cluster_has_all_ids_again

@@ -34,18 +34,6 @@ uint8_t heart_levels(const struct group_state *state)
 	return kernel < own ? kernel : own;
 }
 
-/* The agent at @address says that its member has lost its memory. */
-static void hear_lost(struct heart *heart, const struct heartbeat *heartbeat,
-		      const union address *address)
-{
-	union address place = *address;
-
-	address_set_port(&place, address_port(address) -
-				 members_distance(&process.config));
-	replacement_hear(&heart->replacement.replacement, heartbeat->from,
-			 heartbeat->life, &place, agent_now());
-}
-
 /*
  * The group may have agreed on a feature level that this build does not know. Then
  * it cannot read the log any further.
@@ -142,7 +130,6 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 	const struct group_state *state = &heart->driver.state;
 	const uint8_t id = heartbeat->from;
 	const bool answers = state->heard[id] < GROUP_SILENT_MS;
-	const bool lost = heartbeat->word.flags & HEARTBEAT_LOST;
 	struct sender *sender = &heart->senders[id];
 	const uint64_t now = agent_now();
 
@@ -154,7 +141,7 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 		hear_other(heart, id, address);
 		return;
 	case SENDER_UNPROVEN:
-		if (!answers && !lost)
+		if (!answers)
 			return;
 		__attribute__((fallthrough));
 	case SENDER_NEW:
@@ -169,12 +156,10 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 		sighting_hear(heart, &heartbeat->host.sighting);
 		break;
 	}
-	if (challenge_learn(&sender->challenge, heartbeat) && !lost)
+	if (challenge_learn(&sender->challenge, heartbeat))
 		heart_answer(heart, id, heartbeat->challenge);
-	if (lost)
-		hear_lost(heart, heartbeat, address);
-	else if (heartbeat->life >> 32 >= atomic_load(&membership.heard_of[id]) &&
-		 !too_old(heart, heartbeat))
+	if (heartbeat->life >> 32 >= atomic_load(&membership.heard_of[id]) &&
+	    !too_old(heart, heartbeat))
 		note(heart, heartbeat);
 }
 
@@ -190,7 +175,7 @@ static void challenge_source(struct heart *heart, enum link link,
 		.from = heart->filter.self,
 		.to = heartbeat->from,
 		.group = heartbeat->group,
-		.challenge = challenge_raise(&sender->challenge, heartbeat, address, path,
+		.challenge = challenge_raise(&sender->challenge, heartbeat, path,
 					     agent_now()),
 	};
 	uint8_t bytes[HEARTBEAT_SIZE_MAX];
@@ -229,7 +214,7 @@ static void hear_on(struct heart *heart, enum link link,
 	/* Even one that echoes an outdated challenge was not lost. */
 	if (heartbeat->life == transport.said[id].life)
 		vitals_count(link, heartbeat);
-	if (!challenge_is_met(&sender->challenge, heartbeat, address, agent_now())) {
+	if (!challenge_is_met(&sender->challenge, heartbeat)) {
 		challenge_source(heart, link, heartbeat, address);
 		return;
 	}

@@ -138,30 +138,3 @@ void heart_answer(struct heart *heart, uint8_t id, uint64_t challenge)
 {
 	tell_with(heart, 1ULL << (id - 1), ELECTION_BEAT, challenge);
 }
-
-void heart_replace(struct heart *heart)
-{
-	const struct config *config = &process.config;
-	const struct replacement *lost = &heart->replacement.replacement;
-	struct config_member host = { .id = lost->lost };
-	struct heartbeat heartbeat = {
-		.from = config->self,
-		.to = lost->lost,
-		.group = config->group,
-		.life = storage.wal.lives,
-		.incarnation = lost->life,
-	};
-
-	heartbeat.successor = replacement_driver_step(&heart->replacement,
-						      &heart->driver.state);
-	if (!heartbeat.successor)
-		return;
-	host.heartbeat = lost->place;
-	address_set_port(&host.heartbeat,
-			 address_port(&lost->place) + members_distance(config));
-	send_one(heart, &host, &heartbeat);
-	replacement_tried(&heart->replacement.replacement,
-			  (struct replacement_step) {
-				  .act = REPLACEMENT_TELL,
-			  }, 0, agent_now());
-}

@@ -546,7 +546,7 @@ static void loop(struct heart *heart)
 		if (events[8].revents)
 			reload(heart);
 		elect(heart);
-		heart_replace(heart);
+		replacement_driver_step(&heart->replacement, &heart->driver.state);
 		level_driver_step(&heart->level, &heart->members,
 				  &heart->driver.state,
 				  heart_levels(&heart->driver.state) - 1);

@@ -37,7 +37,7 @@ struct complaint {
  * @suspected: members that are suspected, by 1 << (id - 1)
  * @keys: the keys of @filter
  * @driver: this member's part in elections
- * @replacement: its part in replacing hosts that lost their memory
+ * @replacement: its part in promoting new generations
  * @level: its part in FeatureLevel
  * @members: who the members are
  * @quiet: for replica.quiet
@@ -79,8 +79,6 @@ uint8_t heart_levels(const struct group_state *state);
 void heart_receive(struct heart *heart, enum link link);
 /* send.c: send a heartbeat of @kind to the members of @set. */
 void heart_tell(struct heart *heart, uint64_t set, uint8_t kind);
-/* send.c: take the next step for a host that has lost its memory. */
-void heart_replace(struct heart *heart);
 /* send.c: send member @id a heartbeat out of turn, which echoes @challenge. */
 void heart_answer(struct heart *heart, uint8_t id, uint64_t challenge);
 /* readiness.c: this member's enum heartbeat_readiness. Read the log's commit before this. */

@@ -20,7 +20,7 @@
  * @contacts: the members in process.config that the file lacks: see admission/contacts.h
  * @generation: of this host
  * @generation_lost: its file does not say which that is, or its incarnations are used up
- * @wants: this host got a new id or generation, and wants to vote
+ * @wants: this host got a new generation, and wants to vote
  */
 struct membership {
 	struct detector detector;

@@ -164,7 +164,7 @@ static const struct kind {
 		.name = "member_ids",
 		.over = "the group is no longer short of member ids",
 		.what = "the member ids",
-		.remedy = "no host can join without an id, and below feature level 5 ids are never reused. Raise the level, remove members, or plan a move to a new cluster (paxosctl snapshot save, snapshot restore)",
+		.remedy = "no host can join without an id: remove members",
 	},
 	[WARNING_BACKUP] = {
 		.name = "backup",

@@ -104,7 +104,7 @@ static void sample_write_log(struct history *history, unsigned int number, struc
 
 static void sample_write_rest(unsigned int number)
 {
-	const struct new_identity identity = { 12, 4, number % 2 };
+	const char *const successor = number % 2 ? "12 4 1\n" : "12\n";
 
 	for (unsigned int id = 1; id < process.config.self; id++) {
 		membership.heard[id] = 1000 + id;
@@ -113,7 +113,7 @@ static void sample_write_rest(unsigned int number)
 	heard_close();
 	membership.generation = number % 2;
 	REQUIRE(!generation_rewrite() && !machine_record());
-	REQUIRE(!new_identity_write(&storage.state, &identity, trial_error, sizeof(trial_error)));
+	REQUIRE(!state_write(&storage.state, "successor", successor, strlen(successor)));
 }
 
 static void sample_read(struct log_sample *sample, int directory)

@@ -20,7 +20,7 @@ $(B)/selftests/agent/paxosd/test_wal_summary: AGENT_WRAPS += segment_load
 # These play the kernel and the clock, too.
 $(B)/selftests/agent/paxosd/test_snapshot_large: AGENT_WRAPS += consumer_pull agent_now \
 	say_about fstatvfs
-$(B)/selftests/agent/paxosd/test_generation: AGENT_WRAPS += agent_now route_send group_get
+$(B)/selftests/agent/paxosd/test_generation: AGENT_WRAPS += group_get
 $(B)/selftests/agent/paxosd/test_disk_thread: AGENT_WRAPS += netlink_fd log_space_keep \
 	log_space_begin group_records group_pull netlink_port group_disk_error
 $(B)/selftests/agent/paxosd/test_snapshot_thread: AGENT_WRAPS += quiet_wait netlink_port \

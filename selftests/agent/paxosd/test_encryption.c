@@ -15,7 +15,6 @@
 #define YES	PAXOS_NL_ENCRYPTION_YES
 
 static struct group_state kernel;
-static union address here, elsewhere;
 static char error[512];
 
 static int setup(void **state)
@@ -26,7 +25,7 @@ static int setup(void **state)
 	process.config.self = 1;
 	process.config.timeout_max = 5000;
 	atomic_store(&transport.members, 0x3);
-	return address_parse(&here, "192.0.2.1:7401") || address_parse(&elsewhere, "192.0.2.2:7401");
+	return 0;
 }
 
 static void test_only_this_lifes_echo_is_believed(void **state)
@@ -35,28 +34,13 @@ static void test_only_this_lifes_echo_is_believed(void **state)
 	struct challenge life = { 0 }, next = { 0 };
 
 	(void)state;
-	assert_false(challenge_is_met(&life, &heartbeat, &here, NOW));
-	heartbeat.echo = challenge_raise(&life, &heartbeat, &here, CHALLENGE_FIRST_LINK, NOW);
-	/* A link that works in one direction only is enough from now on. */
-	assert_true(challenge_is_met(&life, &heartbeat, &elsewhere, 1000 * NOW));
-	assert_false(challenge_is_met(&next, &heartbeat, &here, NOW));
+	assert_false(challenge_is_met(&life, &heartbeat));
+	heartbeat.echo = challenge_raise(&life, &heartbeat, CHALLENGE_FIRST_LINK, NOW);
+	assert_true(challenge_is_met(&life, &heartbeat));
+	assert_false(challenge_is_met(&next, &heartbeat));
 	/* A released agent cannot echo. */
 	heartbeat = (struct heartbeat){ 0 };
-	assert_true(challenge_is_met(&next, &heartbeat, &here, NOW));
-}
-
-static void test_a_lost_host_must_answer_at_its_address(void **state)
-{
-	struct heartbeat heartbeat = { .word.flags = HEARTBEAT_PROVES | HEARTBEAT_LOST };
-	struct challenge challenge = { 0 };
-
-	(void)state;
-	heartbeat.echo = challenge_own(&challenge);
-	assert_false(challenge_is_met(&challenge, &heartbeat, &here, NOW));
-	heartbeat.echo = challenge_raise(&challenge, &heartbeat, &here, CHALLENGE_ELSEWHERE, NOW);
-	assert_true(challenge_is_met(&challenge, &heartbeat, &here, NOW + CHALLENGE_LOST_NS));
-	assert_false(challenge_is_met(&challenge, &heartbeat, &elsewhere, NOW));
-	assert_false(challenge_is_met(&challenge, &heartbeat, &here, NOW + 2 * CHALLENGE_LOST_NS));
+	assert_true(challenge_is_met(&next, &heartbeat));
 }
 
 static void test_challenges_are_limited_by_path(void **state)
@@ -67,12 +51,12 @@ static void test_challenges_are_limited_by_path(void **state)
 
 	(void)state;
 	for (path = 0; path < CHALLENGE_PATHS; path++) {
-		assert_true(challenge_raise(&challenge, &heartbeat, &here, path, NOW));
-		assert_false(challenge_raise(&challenge, &heartbeat, &here, path, NOW + 1));
+		assert_true(challenge_raise(&challenge, &heartbeat, path, NOW));
+		assert_false(challenge_raise(&challenge, &heartbeat, path, NOW + 1));
 	}
-	assert_true(challenge_raise(&challenge, &heartbeat, &here, 0, NOW + CHALLENGE_PAUSE_NS));
+	assert_true(challenge_raise(&challenge, &heartbeat, 0, NOW + CHALLENGE_PAUSE_NS));
 	heartbeat.answer = true;
-	assert_false(challenge_raise(&challenge, &heartbeat, &here, 0, 2 * NOW));
+	assert_false(challenge_raise(&challenge, &heartbeat, 0, 2 * NOW));
 }
 
 static void test_an_answer_stands_in_for_one_heartbeat(void **state)
@@ -83,7 +67,7 @@ static void test_an_answer_stands_in_for_one_heartbeat(void **state)
 
 	(void)state;
 	assert_false(challenge_in_turn(&challenge, &answer));
-	challenge_raise(&challenge, &regular, &here, CHALLENGE_FIRST_LINK, NOW);
+	challenge_raise(&challenge, &regular, CHALLENGE_FIRST_LINK, NOW);
 	assert_true(challenge_in_turn(&challenge, &answer));
 	assert_false(challenge_in_turn(&challenge, &answer));
 	assert_true(challenge_in_turn(&challenge, &regular));
@@ -174,7 +158,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(only_this_lifes_echo_is_believed),
-		TEST(a_lost_host_must_answer_at_its_address),
 		TEST(challenges_are_limited_by_path),
 		TEST(an_answer_stands_in_for_one_heartbeat),
 		TEST(reloads),

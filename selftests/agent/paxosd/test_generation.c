@@ -1,52 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Law 3: which heartbeats let a host that has joined unanswered vote as generation 0, and when
- * a host keeps a generation.
- */
+/* Law 3: when a host keeps a generation. */
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <sys/socket.h>
 #include <unistd.h>
 #include <cmocka.h>
 #include "agent.h"
 #include "disk.h"
 #include "kernel/group.h"
-#include "peer/keys.h"
 #include "membership/admission/generation.h"
-#include "membership/admission/legacy.h"
-#include "peer/route.h"
 
-#define ROUNDS 3
 #define GENERATION 9
 #define INSTANCE 1000
-
-/* Member 2: its socket, its keys, and what it says. */
-static int peer;
-static struct heartbeat_filter filter = { .group = 7, .self = 2, .members = 3 };
-static struct heartbeat beat;
-
-typeof(agent_now) __wrap_agent_now;
-uint64_t __wrap_agent_now(void)
-{
-	static uint64_t now;
-
-	return now += 1000000000;
-}
-
-typeof(route_send) __wrap_route_send;
-int __wrap_route_send(uint8_t id, enum link link,
-		      const union address *to, const void *bytes, size_t size)
-{
-	struct heartbeat answer;
-
-	(void)id, (void)link, (void)to;
-	assert_int_equal(heartbeat_open(&filter, &answer, bytes, size), HEARTBEAT_FINE);
-	beat.echo = answer.challenge;
-	return 0;
-}
 
 typeof(group_get) __wrap_group_get;
 int __wrap_group_get(struct netlink *netlink, uint32_t group, struct group_state *state)
@@ -58,58 +25,6 @@ int __wrap_group_get(struct netlink *netlink, uint32_t group, struct group_state
 		.generation = GENERATION,
 	};
 	return 0;
-}
-
-static bool votes_after(uint32_t generation, uint8_t level, uint8_t flags)
-{
-	uint8_t bytes[HEARTBEAT_SIZE_MAX];
-	bool waived = false;
-	int ends[2];
-	size_t size;
-
-	assert_int_equal(socketpair(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0, ends), 0);
-	transport.heart_socket = ends[0];
-	peer = ends[1];
-	keys_filter(&process.config, &filter);
-	beat = (struct heartbeat){
-		.from = 2,
-		.to = 1,
-		.group = 7,
-		.life = ((uint64_t)generation << 32) + 1,
-		.epoch = 2,
-		.challenge = 42,
-		.host = { .levels = 6, .level = level },
-		.word.flags = flags,
-	};
-	while (!waived && beat.count++ < ROUNDS) {
-		size = heartbeat_pack(bytes, &beat, &filter, flags & HEARTBEAT_READS);
-		assert_int_equal(send(peer, bytes, size, 0), size);
-		waived = legacy_is_heard();
-	}
-	close(ends[0]);
-	close(ends[1]);
-	return waived;
-}
-
-#define TODAY (HEARTBEAT_READS | HEARTBEAT_PROVES)
-
-static void below_level_5_a_host_needs_no_generation(void **state)
-{
-	(void)state;
-	assert_true(votes_after(0, 4, TODAY));
-	assert_false(votes_after(0, 5, TODAY));
-}
-
-static void a_member_that_replays_a_lower_level_is_not_believed(void **state)
-{
-	(void)state;
-	assert_false(votes_after(9, 4, TODAY));
-}
-
-static void a_build_that_tells_no_level_has_no_generations(void **state)
-{
-	(void)state;
-	assert_true(votes_after(0, 0, 0));
 }
 
 static int setup(void **state)
@@ -171,9 +86,6 @@ static void a_generation_does_not_outlive_its_log(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(below_level_5_a_host_needs_no_generation),
-		cmocka_unit_test(a_member_that_replays_a_lower_level_is_not_believed),
-		cmocka_unit_test(a_build_that_tells_no_level_has_no_generations),
 		TEST(a_kernel_gives_its_generation_only_to_its_own_log),
 		TEST(a_generation_does_not_outlive_its_log),
 	};

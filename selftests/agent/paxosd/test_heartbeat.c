@@ -350,20 +350,6 @@ static void test_replay(void **state)
 	assert_int_equal(hear(&sent), HEARTBEAT_FINE);
 }
 
-/* By an id of the file it would not be heard by who has another since. */
-static void test_lost_memory_is_told_to_all(void **state)
-{
-	struct heartbeat sent = sample(1, 1);
-
-	(void)state;
-	sent.to = 0;
-	assert_int_equal(hear(&sent), HEARTBEAT_MEMBER);
-	sent.word.flags |= HEARTBEAT_LOST;
-	assert_int_equal(hear(&sent), HEARTBEAT_FINE);
-	sent.from = 4;		/* replaced, and not told yet */
-	assert_int_equal(hear(&sent), HEARTBEAT_FINE);
-}
-
 static void test_proof_with_and_without_digests(void **state)
 {
 	struct heartbeat sent = sample(1, 1), heard;
@@ -471,7 +457,6 @@ int main(void)
 		TEST(encrypted),
 		TEST(nonces_differ_if_random_bytes_repeat),
 		TEST(only_yes_refuses_plain),
-		TEST(lost_memory_is_told_to_all),
 	};
 
 	if (sodium_init() < 0)

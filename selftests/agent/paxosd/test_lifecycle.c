@@ -27,7 +27,6 @@ static bool combine(struct lifecycle_facts *facts, unsigned int n)
 	facts->set_up = digit(&n, 2);
 	facts->own = digit(&n, FOUNDING_PAST + 1);
 	facts->alone = digit(&n, 2);
-	facts->generations = digit(&n, 2);
 	facts->kernel = digit(&n, KERNEL_FOREIGN + 1);
 	facts->silenced = digit(&n, 2);
 	facts->repair = digit(&n, LOG_HOPELESS + 1);
@@ -79,8 +78,6 @@ static bool is_allowed(const struct lifecycle_facts *facts, struct lifecycle_ste
 		return step.cause != CAUSE_NO_LOG || facts->automatic || facts->set_up;
 	case ACTION_WAIT:
 		return repairs || twin || !(facts->answer == CLAIM_TAKEN && facts->lasts);
-	case ACTION_NEW_ID:
-		return step.cause == CAUSE_LOST_MEMORY && facts->automatic && !facts->generations;
 	default:
 		return true;
 	}
@@ -99,7 +96,7 @@ static void no_combination_of_facts_breaks_a_rule(void **state)
 			fail_msg("combination %u: action %d for cause %d", n, step.action, step.cause);
 		seen |= 1U << step.action;
 	}
-	assert_int_equal(seen, (2U << ACTION_NEW_ID) - 1);
+	assert_int_equal(seen, (2U << ACTION_WAIVE) - 1);
 }
 
 int main(void)

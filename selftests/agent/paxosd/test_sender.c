@@ -115,15 +115,6 @@ static void test_copy_of_an_older_build(void **state)
 	assert_int_equal(beat(AWAY, 9, 0), SENDER_OTHER);
 }
 
-static void test_copy_cannot_have_the_member_replaced(void **state)
-{
-	(void)state;
-	heartbeat.word.flags = HEARTBEAT_LOST;
-	assert_int_equal(beat(AWAY, 2, 0), SENDER_OTHER);
-	member.up = false;
-	assert_int_equal(beat(AWAY, 2, 0), SENDER_UNPROVEN);
-}
-
 static void test_nat_changes_only_the_port(void **state)
 {
 	(void)state;
@@ -156,7 +147,6 @@ int main(void)
 		TEST(split_needs_two_hosts_that_take_part),
 		TEST(copy_with_the_same_address),
 		TEST(copy_of_an_older_build),
-		TEST(copy_cannot_have_the_member_replaced),
 		TEST(nat_changes_only_the_port),
 		TEST(replays_count_per_host),
 	};
