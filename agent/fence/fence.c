@@ -168,7 +168,7 @@ static int begin(struct fence *fence, char *error, size_t size)
 	result = fence_renew(fence, store);
 	if (!result && !state.watchdog)
 		start_watchdog(fence, device);
-	/* changing the time of a lease would need feature level 3 */
+	/* nothing relies on the lease yet, so a new one is quicker than changing its time */
 	if (!result && proof_lease(fence) > fence->self.lease_ms) {
 		fence->self.lease_ms = proof_lease(fence);
 		result = lease_revoke(store, fence->lease) ?: fence_renew(fence, store);

@@ -28,7 +28,7 @@
  *	-ERANGE		 that revision does not exist yet
  *	-ENAMETOOLONG, -EMSGSIZE, -E2BIG: a key, the request, its number of items
  *	-EFBIG		 this host's RAM cannot hold that limit
- *	-EPROTONOSUPPORT the group needs a higher feature level
+ *	-EPROTONOSUPPORT the module of 1.6 refuses this until the leader is upgraded
  *	-EOPNOTSUPP	 the loaded module is too old
  *	-ENOPROTOOPT	 the module cannot be loaded
  *	-ENOENT		 there is no such group; -ENOTUNIQ: there are several
@@ -37,9 +37,9 @@
  * The first four are retried until the request's time is up. linux/paxos_kv.h lists
  * what else the kernel can refuse.
  *
- * From feature level 4 on, a value has up to PAXOS_KV_VALUE_MAX bytes and a transaction
- * up to PAXOS_KV_TXN_MAX. Results have whole values only. Level 5 adds
- * paxos_client_set_long_keys(), PAXOS_F_BULK and PAXOS_F_INITIAL.
+ * A value has up to PAXOS_KV_VALUE_MAX bytes and a transaction
+ * up to PAXOS_KV_TXN_MAX. Results have whole values only. For more, see
+ * paxos_client_set_long_keys() and PAXOS_F_BULK.
  */
 
 #include <errno.h>
@@ -113,8 +113,8 @@ _PAXOS_INLINE struct paxos_bytes paxos_string(const char *string)
  *	settled by pushing again
  * @PAXOS_OP_POP: claim the oldest free item of the queue @key for @ttl, waiting up to
  *	@number for one; a pair with its id and value, and the claim's token in
- *	@revision. -ENODATA: no item is due; -EBUSY: all such are claimed. From feature
- *	level 6 on, @deliveries counts from 1, and items that have had @limit (0: no limit)
+ *	@revision. -ENODATA: no item is due; -EBUSY: all such are claimed.
+ *	@deliveries counts from 1, and items that have had @limit (0: no limit)
  *	become dead letters instead. PAXOS_F_DEAD claims one of those. @remaining: how long
  *	the claim lasts at least
  * @PAXOS_OP_ACK: remove item @id from the queue @key, given the token in @revision.
@@ -134,7 +134,7 @@ _PAXOS_INLINE struct paxos_bytes paxos_string(const char *string)
  *	Needs PAXOS_F_PREFIX
  * @PAXOS_OP_EXTEND: given the same as ACK, let the time of the claim begin again
  * @PAXOS_OP_RELEASE: given the same, return the item to the queue, after a delay of @ttl;
- *	or with PAXOS_F_DEAD make it a dead letter. Both of these need feature level 6
+ *	or with PAXOS_F_DEAD make it a dead letter
  * @PAXOS_OP_NEXT_QUEUE: a pair with the name of the queue after @key, or of the first if
  *	that is empty; no pair after the last
  */

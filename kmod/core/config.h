@@ -13,16 +13,9 @@
  * understand in the log, or what relies on all members, begins once the group
  * has agreed on its level:
  *
- * 1: every member remembers how far the others' disks were (witness.c)
- * 2: the store has entries of version 2 (kv/core/entry.h). A store of an older
- *    build stops at the first one
- * 3: the store has entries of version 3, which may use its reserved room or change
- *    a lease's time; no member ends a host's lease in maintenance mode
- * 4: the store has entries of version 4: fragments of large transactions, and
- *    keeps of many leases
- * 5: the store has entries of version 5: long keys, and larger transactions;
- *    members have generations
- * 6: the store has entries of version 6: the operations of queues
+ * 5: members have generations
+ * 6: nothing more. Every build that can be a member knows it, so whatever else came
+ *    with levels 1 to 6 is used at any level
  */
 #define PAXOS_LEVEL		6
 

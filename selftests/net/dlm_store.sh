@@ -33,9 +33,7 @@ mod() { echo "${answer#* }"; }
 a_change_is_made_if_nobody_else_made_one() {
 	local revision third
 	need_module paxos_kv
-	# This test meets the size limit below level 4.
-	cluster up 3 --set LogSize=512 --set Window=128 --set SnapshotAfter=1M \
-		--set FeatureLevel=3
+	cluster up 3 --set LogSize=512 --set Window=128 --set SnapshotAfter=1M
 	lead 1
 	begin 2
 	asked '1 [0-9]+' put a/x 0 one
@@ -47,9 +45,6 @@ a_change_is_made_if_nobody_else_made_one() {
 	asked '0 .*' del a/x "$revision"
 	kv 3 put a/y by-another
 	asked "a/x=three@$third a/y=by-another@[0-9]+ \." list a/ quorum
-	asked 'EMSGSIZE: .*' put a/z 0 "$(head -c 33000 /dev/zero | tr '\0' x)"
-	asked 'EMSGSIZE: .*' put a/z 0 "$(head -c 32760 /dev/zero | tr '\0' x)"
-	raise_level 1 2 3
 }
 
 news_come_once_and_only_of_what_is_watched() {

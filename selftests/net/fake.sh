@@ -11,23 +11,17 @@ PATH=$top/build/fake:$PATH
 compare() { on "$1" replay "$work/$1" "$2"; }
 order() { replay "$work/$1" "$2"; }
 
-the_answers_agree_at_each_feature_level() {
-	local level
+the_answers_agree() {
 	need paxos-fake replay
-	# The fake holds no elections, and the test raises the level.
-	cluster up 3 --durability memory --set Election=no --set FeatureLevel=0
+	# The fake holds no elections.
+	cluster up 3 --durability memory --set Election=no
 	lead 1
 	modprobe paxos_kv
 	paxos-fake "$work" >"$work/fake" 2>&1 &
 	undo kill $!
 	disown
 	until_true grep -q ready "$work/fake"
-	for level in 1 2 3 4 5 6; do
-		until_true on 1 paxosctl level "$level"
-		until_true is 1 level "$level"
-		order 1 "level $level"
-		compare 1 $((level < 6 ? 300 : 2000))
-	done
+	compare 1 3500
 }
 
 they_agree_on_a_member_that_is_cut_off() {
@@ -50,6 +44,6 @@ they_agree_when_it_is_back() {
 }
 
 run_tests \
-	the_answers_agree_at_each_feature_level \
+	the_answers_agree \
 	they_agree_on_a_member_that_is_cut_off \
 	they_agree_when_it_is_back

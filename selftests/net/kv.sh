@@ -16,9 +16,8 @@ TTL=$(term 4s 20s)
 number() { sed -n "s/.*\"$1\":\([0-9]*\).*/\1/p"; }
 
 what_one_host_puts_the_others_get() {
-	# The first tests meet the size limits below level 4.
-	# Later ones choose the leader.
-	cluster up 3 --set FeatureLevel=3 --set Election=no
+	# Later tests choose the leader.
+	cluster up 3 --set Election=no
 	lead 1
 	modprobe paxos_kv
 	kv 1 put greeting hello
@@ -37,8 +36,6 @@ bytes_of_all_kinds() {
 	kv 1 put blob - <"$work/value"
 	kv 3 get --raw blob >"$work/read"
 	cmp "$work/value" "$work/read" >&2
-	head -c 32760 /dev/zero >"$work/value"
-	refused 1 '32768 bytes' kv 1 put blob - <"$work/value"
 	kv 1 put empty ''
 	[ "$(kv 2 get empty)" = 'empty  ' ]
 }
@@ -48,17 +45,14 @@ what_is_too_large_is_refused() {
 	local big
 	big=$(head -c 66000 /dev/zero | tr '\0' x)
 	kv 1 put guarded old
-	refused 1 '32768 bytes' kv 1 txn if value guarded = "$big" \
-		'then' put guarded new
-	refused 1 '32768 bytes' kv 1 txn 'then' put guarded "$big"
-	refused 1 '32768 bytes' kv 1 txn 'then' put a "$big" put b "$big" \
-		put c "$big" put d "$big"
+	head -c 1000000 /dev/zero >"$work/value"
+	refused 1 'a transaction 1638400' kv 1 txn if value guarded = old \
+		'then' put-file guarded "$work/value" put-file b "$work/value"
 	refused 1 '4352 bytes at most' kv 1 put "$big" x
 	refused 1 '4352 bytes at most' kv 1 get "$big"
 	refused 1 '4352 bytes at most' kv 1 txn 'then' del "$big"
 	[ "$(kv 2 get --raw guarded)" = old ]
 	kv 1 del guarded
-	raise_level 1 2 3
 }
 
 ranges_are_of_one_revision() {

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# By default history gives way when the store nears its limit, at any feature level.
+# By default history gives way when the store nears its limit.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
@@ -19,8 +19,7 @@ was_compacted() { [ "$(store 1 compacted)" -gt 0 ]; }
 
 nothing_is_compacted_before_the_store_nears_its_limit() {
 	need_module paxos_kv
-	# Compaction must not depend on a feature level.
-	cluster up 3 --set FeatureLevel=0
+	cluster up 3
 	lead 1
 	until_true kv 2 put first value
 	kv 1 limit 256K
@@ -85,7 +84,6 @@ history_all_of_an_older_build_is_said_again() {
 keeps_all() { kv "$1" status | grep 'all history is kept' >&2; }
 
 a_store_full_of_live_data_refuses_and_rests() {
-	until_true on 1 paxosctl level 2
 	kv 1 limit $(($(store 1 live) + 5000))
 	on 2 kv_burst key 10 4000 4
 	refused 1 'status 3' on 2 kv_burst key 1 20000 1

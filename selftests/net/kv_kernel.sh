@@ -14,9 +14,8 @@ tool() { on "$1" paxosctl kv "${@:2}"; }
 
 it_is_there() {
 	need_module paxos_kv_user
-	# The first tests meet the size limits below level 4.
 	# Host 1 must go on leading without a quorum.
-	cluster up 3 --set FeatureLevel=3 --set Election=no
+	cluster up 3 --set Election=no
 	lead 1
 }
 
@@ -111,18 +110,16 @@ one_of_three_swaps() {
 what_makes_no_sense_is_refused() {
 	use 5
 	at 1 5 open 1 5000
-	tell 5 items 512
-	fails 'list too long' tell 5 items 513
+	tell 5 items 32767
+	fails 'list too long' tell 5 items 32768
 	fails 'Invalid' tell 5 backwards
-	fails 'Message too long' tell 5 large a 32768
-	fails 'Message too long' tell 5 items 2000
+	fails 'Message too long' tell 5 large a 1572865
 	fails 'Invalid' tell 5 keep 0
 	fails 'Numerical result out of range' tell 5 at a 1000000
 	fails 'Numerical result out of range' tell 5 compact 1000000
 	fails 'Key has expired' tell 5 keep 3
 	fails 'Key has expired' tell 5 lease 3
 	fails 'Key has expired' tell 5 put a b 3
-	raise_level 1 2 3
 }
 
 a_lease_takes_its_keys_with_it() {

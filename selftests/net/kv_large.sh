@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Values of 1.5 MiB, from paxosctl through the log to every host, and back.
-# Also a transaction of thousands of items, and the long keys and bulk of level 5.
+# Also a transaction of thousands of items, long keys, and bulk.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"
@@ -18,19 +18,11 @@ holds() {
 	kv "$1" watch large -r "$(<"$work/revision")" -n 1 | cmp - "$work/event"
 }
 
-below_level_4_it_is_refused() {
+one_byte_more_is_refused() {
 	need_module paxos_kv
-	# The tests raise the level.
-	cluster up 3 --mtu 9000 --set FeatureLevel=3
+	cluster up 3 --mtu 9000
 	lead 1
 	head -c $((MOST * 3 / 4)) /dev/urandom | base64 -w 0 >"$work/value"
-	refused 1 '32768 bytes below feature level 4' kv 2 put large -f "$work/value"
-	refused 1 'E2BIG: .*512 items below feature level 4' on 2 application 0 many many
-	until_true on 1 paxosctl level 4
-	until_true is 2 level 4
-}
-
-one_byte_more_is_refused() {
 	echo | cat "$work/value" - >"$work/more"
 	refused 1 "more than $MOST bytes" kv 2 put large <"$work/more"
 	refused 1 'a transaction 1638400' \
@@ -100,11 +92,7 @@ so_do_notifications() {
 	done
 }
 
-long_keys_and_bulk_need_level_5() {
-	refused 1 '1024 bytes below feature level 5: .* run: paxosctl level 5' kv 2 put "$LONGEST" 1
-	refused 1 'no such key' kv 2 get "$LONGEST"
-	until_true on 1 paxosctl level 5
-	until_true is 2 level 5
+long_keys_and_bulk_are_taken() {
 	kv 2 put long/ 0
 	kv 2 put "$LONGEST" 1
 	kv 2 txn if value "$LONGEST" = 1 'then' put "$LONGEST" 2 get "$LONGEST" | grep -c "$LONGEST"
@@ -134,9 +122,9 @@ a_long_key_survives_a_snapshot_and_a_restart() {
 	kv 3 get --prefix long/ | grep -c "^$LONGEST"
 }
 
-run_tests below_level_4_it_is_refused one_byte_more_is_refused \
+run_tests one_byte_more_is_refused \
 	small_writes_get_in_between_its_fragments every_host_has_it_byte_for_byte \
 	a_queue_carries_any_bytes a_limit_is_refused_for_the_ram_of_another_member \
 	thousands_of_items_are_one_transaction it_survives_a_snapshot_and_a_restart \
-	so_do_notifications long_keys_and_bulk_need_level_5 \
+	so_do_notifications long_keys_and_bulk_are_taken \
 	released_readers_are_never_given_a_long_key a_long_key_survives_a_snapshot_and_a_restart

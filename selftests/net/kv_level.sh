@@ -1,8 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Leases whose ids were chosen, ranges, and a watch from the compacted revision on:
-# older builds do not know them, so the group must agree on feature level 2 first.
+# Leases whose ids were chosen, ranges, and a watch from the compacted revision on.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
@@ -14,42 +13,13 @@ revision_of() { on 1 paxosctl -j kv "$@" | number revision; }
 caught_up() { kv "$1" get c >/dev/null; }
 SEVEN=9223372036854775815	# 2^63 + 7
 
-# refused_below LEVEL: each request names the command that would help.
-refused_below() {
-	local hint='needs feature level 2: .* run: paxosctl level 2' revision
-	refused 1 "$hint" kv 1 lease grant 60s --id 7
-	refused 1 "$hint" kv 2 del a --to c
-	refused 1 "$hint" kv 3 txn 'then' put a changed get-range a b
-	[ "$(kv 2 get --raw a)" = 1 ]
-	revision=$(revision_of del b)
-	kv 1 put b 2
-	cluster netem 1 delay 50ms	# host 2 learns of it late
-	kv 1 compact "$revision"
-	caught_up 2
-	refused 1 "history begins after revision $revision" \
-		kv 2 watch b -r "$revision" -n 1
-	cluster heal
-	[ "$(kv 2 watch b -r $((revision + 1)) -n 1 | awk '{ print $2 }')" = put ]
-}
-
-nothing_new_is_proposed_before_all_know_it() {
-	# The tests raise the level.
+all_of_it_works_at_level_0() {
 	cluster up 3 --set FeatureLevel=0
 	lead 1
 	modprobe paxos_kv
 	for key in a b c d; do
 		kv 1 put "$key" 1
 	done
-	refused_below 1
-	until_true on 1 paxosctl level 1
-	until_true is 3 level 1
-	refused_below 2
-}
-
-then_all_of_it_works() {
-	until_true on 1 paxosctl level 2
-	until_true is 2 level 2
-	until_true is 3 level 2
 	[ "$(kv 2 lease grant 60s --id 7)" = "lease $SEVEN" ]
 	refused 1 'a lease with that id already exists' kv 3 lease grant 60s --id 7
 	kv 1 put leased x -l "$SEVEN"
@@ -59,6 +29,7 @@ then_all_of_it_works() {
 	refused 1 'includes keys of a lock' kv 1 del e --to ''
 	kv 1 del --reserved lock/a/x1
 	kv 1 txn 'then' get-range c e | grep '^d  1' >&2
+	is 1 level 0
 }
 
 a_host_is_not_fenced_by_an_id_that_can_come_back() {
@@ -97,7 +68,7 @@ it_all_comes_back_from_the_disks() {
 	kv 1 lease grant 60s --id 7
 }
 
-run_tests nothing_new_is_proposed_before_all_know_it then_all_of_it_works \
+run_tests all_of_it_works_at_level_0 \
 	a_host_is_not_fenced_by_an_id_that_can_come_back \
 	a_watch_from_the_compacted_revision_hears_of_its_deletions \
 	it_all_comes_back_from_the_disks

@@ -405,23 +405,6 @@ items_are_awaited_delayed_and_buried() {
 	tell 5 ack q
 }
 
-# On one host, below the level that has the store's own operations.
-a_queue_works_below_level_6() {
-	cluster up 1 --set FeatureLevel=5
-	use 5 1
-	on 1 paxosctl kv put --reserved queue/q/order/hollow ''
-	tell 5 push q a item
-	fails 'Protocol not supported' tell 5 take q 0 2
-	tell 5 pop q 60000
-	tell 5 back q 0
-	tell 5 pop q 60000
-	says 5 value item
-	tell 5 keep q
-	tell 5 ack q
-	count_is 0 queue/
-	no_lease
-}
-
 what_is_done_with_an_acknowledgement_is_done_once() {
 	use 5 1
 	use 6 2
@@ -566,4 +549,4 @@ run_tests it_is_there what_makes_no_sense_is_refused \
 	items_are_awaited_delayed_and_buried what_is_done_with_an_acknowledgement_is_done_once \
 	what_is_no_item_is_passed_over no_item_is_given_to_two \
 	a_fatal_signal_ends_the_wait modules_go_when_it_was_let_go \
-	who_dies_lets_go a_namespace_that_goes_takes_it_along a_queue_works_below_level_6
+	who_dies_lets_go a_namespace_that_goes_takes_it_along

@@ -24,19 +24,11 @@ flood() {
 	spawn 1 nlsend -k -n "$1" "$2" group=u32:1 timeout=u32:600000 "${@:3}" </dev/null
 }
 
-below_level_3_there_is_no_reserved_room() {
+the_dlm_writes_to_a_full_store() {
 	need_module paxos_kv
-	cluster up 3 --set FeatureLevel=2
+	cluster up 3
 	lead 1
-	until_true is 1 level 2
 	kv limit 100
-	begin storing 1
-	asked '0 .*' timeout 60000
-	asked 'ENOSPC.*' put view 0 new
-}
-
-from_level_3_on_the_dlm_writes_to_a_full_store() {
-	until_true on 1 paxosctl level 3
 	begin storing 1
 	asked '0 .*' timeout 60000
 	asked '1 .*' put view 0 new
@@ -83,12 +75,21 @@ the_dlm_watches_when_clients_have_taken_all_watches() {
 	no_watch_is_left
 }
 
+# keeps_fill PLACES LEASE: one at a time, because keeps that come together share an entry.
+keeps_fill() {
+	local pending
+	for ((pending = $(state 1 pending) + 1; pending <= $1; pending++)); do
+		flood 1 keep "lease=u64:$2"
+		until_true is 1 pending "$pending"
+	done
+	on 1 nlsend -k keep group=u32:1 timeout=u32:1 "lease=u64:$2" | grep EAGAIN >&2
+}
+
 # While the agent is stopped nothing is chosen, so every request keeps its place.
 no_kind_of_request_takes_the_places_of_a_more_urgent_one() {
 	local client lock host
 	cluster down
-	# From level 4 on, keeps share entries, so their places cannot be counted.
-	cluster up 1 --set FeatureLevel=2
+	cluster up 1
 	lead 1
 	client=$(grant 600s --id 7) lock=$(grant 600s) host=$(grant 600s)
 	# This is answered by the store's next tick, which sets the places aside.
@@ -99,10 +100,8 @@ no_kind_of_request_takes_the_places_of_a_more_urgent_one() {
 	flood 1200 txn
 	until_true is 1 pending 896
 	on 1 nlsend propose group=u32:1 timeout=u32:1 value=text:x | grep EAGAIN >&2
-	flood 200 keep "lease=u64:$client"
-	until_true is 1 pending 928
-	flood 200 keep "lease=u64:$lock"
-	until_true is 1 pending 976
+	keeps_fill 928 "$client"
+	keeps_fill 976 "$lock"
 	flood 200 txn reserve=u8:1
 	until_true is 1 pending 1000
 	tell put view 0 new
@@ -115,8 +114,7 @@ no_kind_of_request_takes_the_places_of_a_more_urgent_one() {
 }
 
 run_tests \
-	below_level_3_there_is_no_reserved_room \
-	from_level_3_on_the_dlm_writes_to_a_full_store \
+	the_dlm_writes_to_a_full_store \
 	a_dead_host_is_fenced_although_the_store_is_full \
 	in_a_full_store_posix_locks_are_refused_but_can_be_released \
 	the_dlm_watches_when_clients_have_taken_all_watches \

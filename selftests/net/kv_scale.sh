@@ -23,20 +23,11 @@ figure() { "${@:2}" | shown | awk -v name="$1" '$1 == name { print $3 }'; }
 keeps_per_entry() { figure keeps_per_entry on 2 chrt -f 99 scale leases "$1" 0 1; }
 user() { device "$2" paxos_kv_user && at "$1" "$2" open 1 5000; }
 
-below_level_4_nothing_is_large_or_shared() {
+keeps_of_many_leases_share_entries() {
 	need_module paxos_kv_user
 	# Host 1 must go on leading without a quorum.
-	cluster up 3 --set FeatureLevel=3 --set Election=no
+	cluster up 3 --set Election=no
 	lead 1
-	until_true is 2 level 3
-	user 2 5
-	fails 'Message too long' tell 5 large big 40000
-	[ "$(keeps_per_entry 20)" -eq 1 ]
-	until_true on 1 paxosctl level 4
-	until_true is 2 level 4
-}
-
-keeps_of_many_leases_share_entries() {
 	[ "$(keeps_per_entry 100)" -ge 2 ]
 }
 
@@ -217,7 +208,7 @@ a_group_goes_while_reads_are_set_aside() {
 	until_true rmmod paxos_kv
 }
 
-run_tests below_level_4_nothing_is_large_or_shared keeps_of_many_leases_share_entries \
+run_tests keeps_of_many_leases_share_entries \
 	keeps_overtake_a_long_entry a_large_deletion_is_swept_beside_the_log \
 	each_of_many_watches_is_woken_by_its_own_key \
 	the_oldest_key_may_have_to_lack_a_sibling \

@@ -252,16 +252,6 @@ lead() {
 }
 campaign() { quietly_on "$1" paxosctl campaign --wait -t 2s -g 1; }
 
-# raise_level I...: the group goes to the newest feature level, and these hosts know it.
-raise_level() {
-	local i level
-	level=$(field all_know "$(quietly_on "$1" paxosctl -j level)")
-	until_true on "$1" paxosctl level "$level"
-	for i; do
-		until_true is "$i" level "$level"
-	done
-}
-
 # start_joined I: start a host whose `paxosd join` got no answer, and wait until the group has
 # told it that its id is unused. If it is added before that, it gets a generation instead: that
 # is one more epoch, and replaces the group in its kernel.

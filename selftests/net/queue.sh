@@ -14,18 +14,15 @@ holds() { quietly_on 1 paxosctl queue list "$1" | grep -qE "^$1 +$2 +$3 +$4 +$5 
 has_lines() { [ "$(grep -c "$3" "$1")" -ge "$2" ]; }
 gone() { ! kill -0 "$1" 2>/dev/null; }
 
-items_and_claims_outlive_the_new_level() {
+a_claim_is_extended_and_released_on_another_host() {
 	local id token
 	need_module paxos_kv
 	undo rmmod paxos_kv
-	cluster up 3 --set FeatureLevel=5
+	cluster up 3
 	queue 1 push --id a old first
 	queue 1 push --id b old second
-	refused 1 'needs feature level 6' queue 2 work empty -- true
 	queue 2 pop --ttl 600s old >"$work/claim"
 	read -r id token _ <"$work/claim"
-	until_true on 1 paxosctl level 6
-	until_true is 3 level 6
 	queue 3 extend old "$id" "$token"
 	queue 3 release old "$id" "$token"
 	[ "$(queue 3 work -w 0 old -- cat)" = firstsecond ]
@@ -129,7 +126,7 @@ no_item_is_lost_or_claimed_twice_while_workers_and_hosts_die() {
 	queue 2 pop --dead many | grep 'poison$' >&2
 }
 
-run_tests items_and_claims_outlive_the_new_level \
+run_tests a_claim_is_extended_and_released_on_another_host \
 	a_command_gets_the_bytes_and_may_outlast_the_ttl \
 	a_failing_item_lets_others_pass_and_becomes_a_dead_letter \
 	a_command_ends_with_its_claim_and_a_stopped_worker_gives_it_back \

@@ -43,9 +43,9 @@
  * -EAGAIN: too many requests are under way; -ENOLINK: there is no leader or no
  * quorum, or this host is not a member; -EUNATCH: there is no agent; -EMSGSIZE:
  * a value is over PAXOS_KV_VALUE_MAX, or the transaction, with 16 bytes for each
- * item and 32 for itself, is over PAXOS_KV_TXN_MAX. Below feature level 4 that
- * limit is PAXOS_KV_SMALL_MAX; -E2BIG: a section has more than PAXOS_KV_ITEMS_MAX
- * items (512 below level 4), or more than PAXOS_KV_NESTS_MAX nested transactions.
+ * item and 32 for itself, is over PAXOS_KV_TXN_MAX;
+ * -E2BIG: a section has more than PAXOS_KV_ITEMS_MAX
+ * items, or more than PAXOS_KV_NESTS_MAX nested transactions.
  *
  * A value is large if it has more than PAXOS_KV_SMALL_MAX bytes with its key.
  * TXN, GET and WATCH take PAXOS_KV_A_LARGE: u8, 1: a pair may have, instead of its
@@ -58,16 +58,15 @@
  * PAXOS_KV_LONG_KEY_MAX. TXN, GET, WATCH and LEASES take PAXOS_KV_A_LONG: u8, 1: the
  * caller has room for such keys. Without it, a command that would show one fails as
  * for a large value, and a TXN that names one with -ERANGE; counts and deletions of
- * ranges still include them. A TXN that names one needs feature level 5
- * (-EPROTONOSUPPORT), and cannot put one where paxos_keys_short() of
+ * ranges still include them. A TXN cannot put one where paxos_keys_short() of
  * linux/paxos_keys.h says so (-ENAMETOOLONG).
  *
- * TXN takes PAXOS_KV_A_BULK: u8, 1: from feature level 5 on, its limits are
+ * TXN takes PAXOS_KV_A_BULK: u8, 1: its limits are
  * PAXOS_KV_BULK_MAX and PAXOS_KV_BULK_ITEMS_MAX. Modules that know LONG, BULK and
  * INITIAL say so in their family's CTRL_ATTR_MAXATTR, which is 0 in older ones.
  *
- * Some places among the requests under way are reserved, and from feature level
- * 3 on so is room above the store's limit. TXN, GRANT, KEEP, REVOKE, BARRIER and
+ * Some places among the requests under way are reserved, and so is
+ * room above the store's limit. TXN, GRANT, KEEP, REVOKE, BARRIER and
  * WATCH may use them with PAXOS_KV_A_RESERVE: u8, enum paxos_kv_reserve. Never
  * set it on behalf of a client. A KEEP has some reserved places without it; fewer
  * if the lease's id was chosen. Modules that know the attribute answer INFO with
@@ -95,12 +94,12 @@
  *	right after an item, continues that item's value. The transaction is one
  *	message however large it is, so raise the socket's SO_SNDBUF for it.
  *
- *	From feature level 4 on, transactions nest: NEST, as many compares as its
+ *	Transactions nest: NEST, as many compares as its
  *	NUMBER says, operations, and END, all in the section of the NEST. The
  *	operations are done if those compares held before the whole transaction,
  *	or, after OTHERWISE, if they did not. The status is MALFORMED if NEST and
- *	END do not match. Level 4 also has RANGE_VALUE and the other operations
- *	from PUT_VALUE on, and the NUMBER of GET:
+ *	END do not match. RANGE_VALUE, the other operations
+ *	from PUT_VALUE on, and the NUMBER of GET work as follows:
  *
  *	GET: finds only the first NUMBER bytes of the value (0: all)
  *	PUT_VALUE: the first NUMBER bytes of the old value stay, or all of it if it
@@ -132,7 +131,7 @@
  *	The status is MALFORMED if REQUIRE, NUMBERED or NOTIFY lacks the items that
  *	it needs.
  *
- *	From feature level 6 on, a transaction may have one operation on a queue. See
+ *	A transaction may have one operation on a queue. See
  *	linux/paxos_keys.h for the keys, and for the terms in NUMBER:
  *
  *	CLAIM: KEY is queue/NAME/, and VALUE 8 bytes that tell this claimant from
@@ -151,23 +150,19 @@
  *	the status is EXISTS if there is such a lease. Otherwise the id is the
  *	revision
  *
- * A lease whose id was chosen, and ranges in a transaction, need feature level 2
- * of the group. -EPROTONOSUPPORT: it has not agreed on that.
- *
  * PAXOS_KV_CMD_COMPACT (scope): forget the history up to PAXOS_KV_A_REVISION,
- *	which can still be read. On feature level 2 a watch can begin there, too,
- *	otherwise at the next one
+ *	which can still be read. A watch can begin there, too
  * PAXOS_KV_CMD_KEEP (scope): the time of PAXOS_KV_A_LEASE begins again. A keep
  *	does not wait for long work on earlier entries. If it overtakes any, its
- *	PAXOS_KV_A_REVISION is the last one that this host has applied. From feature
- *	level 4 on, keeps that come in quick succession wait up to 10 ms to share a
+ *	PAXOS_KV_A_REVISION is the last one that this host has applied. Keeps
+ *	that come in quick succession wait up to 10 ms to share a
  *	revision
  * PAXOS_KV_CMD_REVOKE (scope): PAXOS_KV_A_LEASE ends now
  * PAXOS_KV_CMD_LIMIT (admin): PAXOS_KV_A_LIMIT: u64, how many bytes the store
  *	may have. -EPERM: more than 64 MiB, outside the initial user namespace;
  *	-EFBIG: it is raised above both 64 MiB and what this host's RAM can hold.
  *	PAXOS_KV_A_INITIAL: u8, 1: only if the limit has never been set, not even
- *	to its default; this needs feature level 5. Otherwise the status is EXISTS,
+ *	to its default. Otherwise the status is EXISTS,
  *	or the error -EEXIST. It is also -EEXIST if this host cannot tell, because
  *	its store came from a snapshot. Send BARRIER first
  *
@@ -270,8 +265,7 @@
  *	PAXOS_KV_A_TTL: the kernel has the group change the lease's time to this
  *	one, also while the host is armed; FENCE_GET shows a longer time when the
  *	group has agreed on it, and a shorter one as soon as the host keeps to it.
- *	-EPROTONOSUPPORT: that needs feature level 3; -EUSERS: a kernel subsystem
- *	relies on the lease
+ *	-EUSERS: a kernel subsystem relies on the lease
  *
  * PAXOS_KV_CMD_FENCE_ARM (admin): PAXOS_KV_A_ARMED: u8, 1: if the host's lease is
  *	lost, the kernel restarts the host at once. Meanwhile the group cannot be
@@ -395,7 +389,7 @@
 #define PAXOS_KV_SMALL_MAX	32768
 #define PAXOS_KV_VALUE_MAX	1572864	/* 1.5 MiB */
 #define PAXOS_KV_TXN_MAX	1638400	/* 64 KiB more */
-#define PAXOS_KV_ITEMS_MAX	32767	/* in a section; 512 below feature level 4 */
+#define PAXOS_KV_ITEMS_MAX	32767	/* in a section */
 #define PAXOS_KV_LONG_KEY_MAX	4352	/* 4 KiB and a prefix; with PAXOS_KV_A_LONG */
 #define PAXOS_KV_BULK_MAX	8388608	/* of a transaction with PAXOS_KV_A_BULK */
 #define PAXOS_KV_BULK_ITEMS_MAX	262143	/* in one of its sections */

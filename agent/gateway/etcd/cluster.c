@@ -13,12 +13,7 @@
 
 /*
  * etcdserverpb.Cluster. Each gateway writes its URL into the store, below a prefix that
- * clients do not see:
- *
- *	of/MEMBER/PREFIX	the gateway of that member which serves PREFIX
- *	MEMBER			all that earlier releases know, whatever their Prefix is
- *
- * The second kind is used only while nothing shows that there are several prefixes.
+ * clients do not see, as of/MEMBER/PREFIX.
  */
 
 #define OWN_URL	 "of/%u/%s"
@@ -26,7 +21,7 @@
 #define URL_KEY	 (ID_SIZE + SETTINGS_TEXT)
 #define OUTDATED 8
 
-enum url_kind { URL_UNKNOWN, URL_SHARED, URL_OURS, URL_FOREIGN, URL_KINDS };
+enum url_kind { URL_UNKNOWN, URL_OURS, URL_FOREIGN };
 
 /* What @pair is to a gateway with @settings; *@id: its member. */
 static enum url_kind url_kind(const struct settings *settings, const struct paxos_pair *pair,
@@ -34,15 +29,13 @@ static enum url_kind url_kind(const struct settings *settings, const struct paxo
 {
 	char key[URL_KEY], *rest;
 	unsigned long number;
-	bool own_key;
 
 	snprintf(key, sizeof(key), "%.*s", (int)pair->key.length, (const char *)pair->key.at);
-	own_key = !strncmp(key, "of/", 3);
-	number = strtoul(key + (own_key ? 3 : 0), &rest, 10);
+	number = strncmp(key, "of/", 3) ? 0 : strtoul(key + 3, &rest, 10);
 	*id = number <= PAXOS_NL_MEMBERS_MAX ? number : 0;
-	if (!*id || *rest != (own_key ? '/' : '\0'))
+	if (!*id || *rest != '/')
 		return URL_UNKNOWN;
-	return !own_key ? URL_SHARED : strcmp(rest + 1, settings->prefix) ? URL_FOREIGN : URL_OURS;
+	return strcmp(rest + 1, settings->prefix) ? URL_FOREIGN : URL_OURS;
 }
 
 /* Our URL, on its way into the store. */
@@ -67,11 +60,10 @@ static void looked(struct store_call *ask, const struct paxos_result *answer)
 	struct advertisement *ours = (struct advertisement *)ask;
 	const struct settings *settings = &ours->gateway->settings;
 	const struct paxos_bytes url = paxos_string(settings->advertise);
-	struct bytes was[URL_KINDS] = { { NULL, 0 } };
-	struct paxos_item items[OUTDATED + 2];
-	char own[URL_KEY], shared[ID_SIZE];
+	struct paxos_item items[OUTDATED + 1];
+	char own[URL_KEY];
 	const struct paxos_pair *pair;
-	bool several = false;
+	bool written = false;
 	enum url_kind kind;
 	unsigned int id;
 	size_t i, n = 0;
@@ -83,25 +75,17 @@ static void looked(struct store_call *ask, const struct paxos_result *answer)
 	for (i = 0; i < answer->n_pairs; i++) {
 		pair = &answer->pairs[i];
 		kind = url_kind(settings, pair, &id);
-		if (id == ours->self)
-			was[kind] = from_store(pair->value);
+		if (id != ours->self || !bytes_are(from_store(pair->value), settings->advertise))
+			continue;
+		written |= kind == URL_OURS;
 		/* This URL used to serve another Prefix. */
-		if (kind == URL_FOREIGN && id == ours->self && n < OUTDATED &&
-		    bytes_are(was[kind], settings->advertise))
+		if (kind == URL_FOREIGN && n < OUTDATED)
 			items[n++] = paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE,
 					      pair->key);
-		else
-			several |= kind == URL_FOREIGN;
 	}
 	snprintf(own, sizeof(own), OWN_URL, ours->self, settings->prefix);
-	snprintf(shared, sizeof(shared), "%u", ours->self);
-	if (!bytes_are(was[URL_OURS], settings->advertise))
+	if (!written)
 		items[n++] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(own), url, 0);
-	/* A URL that we did not write may belong to an older gateway with another Prefix. */
-	if (!several && !bytes_are(was[URL_SHARED], settings->advertise) &&
-	    (!was[URL_SHARED].length || !space_order(&was[URL_SHARED], &was[URL_OURS]) ||
-	     !strcmp(settings->prefix, PAXOS_KEYS_ETCD)))
-		items[n++] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(shared), url, 0);
 	if (n)
 		store_ask(ours->gateway->store, ask, &(struct paxos_request){
 			.op = PAXOS_OP_TXN, .space = paxos_string(URLS),
@@ -119,14 +103,12 @@ static void advertise(struct advertisement *ours)
 /* Then advertise() has nothing to do, and the first put gets revision 2, as in etcd. */
 void cluster_first_keys(struct gateway *gateway, struct paxos_item *puts)
 {
-	static char own[sizeof(URLS) + URL_KEY], shared[sizeof(URLS) + ID_SIZE];
+	static char own[sizeof(URLS) + URL_KEY];
 	const struct paxos_bytes url = paxos_string(gateway->settings.advertise);
 	const unsigned int self = store_group(gateway->store)->self;
 
 	snprintf(own, sizeof(own), URLS OWN_URL, self, gateway->settings.prefix);
-	snprintf(shared, sizeof(shared), URLS "%u", self);
 	puts[0] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(own), url, 0);
-	puts[1] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(shared), url, 0);
 }
 
 /* Clients learn from any member where else they can go, so tell the others our URL. */
@@ -161,24 +143,13 @@ static struct bytes text(const char *text)
 }
 
 static void take_urls(struct listing *listing, const struct paxos_result *answer,
-		      const struct settings *settings, unsigned int self)
+		      const struct settings *settings)
 {
-	struct bytes urls[PAXOS_NL_MEMBERS_MAX + 1][URL_KINDS] = { { { NULL, 0 } } };
-	bool several = false;
-	enum url_kind kind;
 	unsigned int id;
-	size_t i;
 
-	for (i = 0; i < answer->n_pairs; i++) {
-		kind = url_kind(settings, &answer->pairs[i], &id);
-		urls[id][kind] = from_store(answer->pairs[i].value);
-		several |= kind == URL_FOREIGN;
-	}
-	several |= urls[self][URL_SHARED].length &&
-		   !bytes_are(urls[self][URL_SHARED], settings->advertise);
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
-		listing->more[id].client_url =
-			urls[id][urls[id][URL_OURS].length || several ? URL_OURS : URL_SHARED];
+	for (size_t i = 0; i < answer->n_pairs; i++)
+		if (url_kind(settings, &answer->pairs[i], &id) == URL_OURS)
+			listing->more[id].client_url = from_store(answer->pairs[i].value);
 }
 
 static void show_member(struct listing *listing, struct api_member *shown,
@@ -217,7 +188,7 @@ static void answer_listing(struct store_call *ask,
 		answer_fail(listing->call, answer);
 		return;
 	}
-	take_urls(listing, answer, &gateway->settings, group->self);
+	take_urls(listing, answer, &gateway->settings);
 	listing->more[group->self].client_url = text(gateway->settings.advertise);
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (group->addresses[id].any.sa_family != AF_UNSPEC)

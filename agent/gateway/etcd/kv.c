@@ -98,7 +98,7 @@ void kv_range(struct call *call, const void *message)
 		call_fail(call, GRPC_INVALID_ARGUMENT, SAYS_EMPTY_KEY);
 		return;
 	}
-	length_clip_read(gateway, &request->key, &request->range_end);
+	length_clip(gateway, &request->key, &request->range_end);
 	if (request->revision <= 0) {
 		start_range(call, request, read_for_client(request->serializable));
 		return;

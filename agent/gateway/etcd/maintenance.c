@@ -26,7 +26,7 @@ void maintenance_downgrade(struct call *call, const void *request)
 {
 	(void)request;
 	call_fail(call, GRPC_UNIMPLEMENTED,
-		  "paxos-etcd has no cluster version to downgrade: 'paxosctl level' shows the group's feature level");
+		  "paxos-etcd has no cluster version to downgrade");
 }
 
 /* A question about the store itself; @hash: to answer when it is known. */

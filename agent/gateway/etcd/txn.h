@@ -12,12 +12,10 @@
  * revision is the present one, and everything is read there. If it is compacted
  * meanwhile, all begins again.
  *
- * Below feature level 4, the store cannot nest transactions, compare the values of a
- * range, check a revision, or keep a value or a lease. If it refuses such a transaction,
+ * If the store refuses a transaction, as when all its branches together are too large,
  * that is guarded instead: its keys are read at one revision, which leaves a plain list
  * of operations, and the entry does these only if none of the keys has changed since.
- * Otherwise all begins again. The same serves if all branches together are too large
- * for the store, but the ones that are taken are not.
+ * Otherwise all begins again.
  *
  * What an operation answers is computed from the store as it was right before the
  * entry, and from the operations before it.
@@ -36,7 +34,7 @@ static inline size_t txn_ops_limit(const struct call *call)
 	return call_gateway(call)->settings.txn_ops ?: TXN_OPS;
 }
 
-/* The most that one entry does. By default, that is what every feature level takes. */
+/* The most that one entry does. */
 static inline size_t txn_steps_limit(const struct call *call)
 {
 	return txn_ops_limit(call) + TXN_NESTED;
@@ -165,7 +163,7 @@ void txn_answer(struct txn *txn);
 
 /*
  * txn_check.c: false: the call has ended with the error that etcd gives. Otherwise the
- * ranges of @request have been through length_clip_txn().
+ * ranges of @request have been through length_clip().
  */
 bool txn_check(struct call *call, const struct api_txn_request *request);
 

@@ -104,7 +104,6 @@ static bool one_zero(const struct bytes *bytes)
 	return bytes->length == 1 && !bytes->at[0];
 }
 
-/* Every feature level knows how to delete a prefix, and only the later ones a range. */
 static void write_delete(struct batch *entry, uint8_t section,
 			 const struct api_delete_range_request *gone)
 {
@@ -223,7 +222,7 @@ static void write_guarded(struct batch *entry, const struct txn *txn)
 	}
 }
 
-/* Whatever the store would take, the limit is the same at every feature level. */
+/* Whatever the store would take, the limit is the gateway's own. */
 static bool too_many(const struct batch *entry, size_t most)
 {
 	const struct paxos_item *operations = entry->operations.at;

@@ -445,7 +445,7 @@ static struct watch *new_watch(const struct gateway *gateway,
 	at = watch->bytes;
 	watch->watcher.pull.key = put_bytes(&at, key);
 	watch->watcher.pull.end = put_bytes(&at, end);
-	length_clip_read(gateway, &watch->watcher.pull.key, &watch->watcher.pull.end);
+	length_clip(gateway, &watch->watcher.pull.key, &watch->watcher.pull.end);
 	watch->watcher.pull.before = request->prev_kv;
 	if (request->start_revision > 0)
 		watch->watcher.pull.next = request->start_revision;

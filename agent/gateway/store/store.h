@@ -47,9 +47,6 @@ void store_stop(struct gateway *gateway);
 /* As paxos_client_narrow(). */
 int store_narrow(struct store *store, const struct scope *scope);
 
-/* The longest key that this host's module can look for. */
-size_t store_key_max(const struct store *store);
-
 /* Never calls @done before it returns. */
 void store_ask(struct store *store, struct store_call *call,
 	       const struct paxos_request *request, store_done done);

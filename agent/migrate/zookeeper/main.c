@@ -74,18 +74,13 @@ static void read_arguments(int argc, char **argv)
 	logins.servers = argv[optind];
 }
 
-/*
- * With the gateway's own code, so both agree on the file, the group and the feature level.
- * Returns whether that allows long paths.
- */
-static bool open_store(void)
+/* With the gateway's own code, so both agree on the file and the group. */
+static void open_store(void)
 {
 	static struct gateway gateway;
 	char error[DAEMON_ERROR];
-	bool long_paths;
 	uint32_t group;
 
-	gateway.level = dialect.level;
 	if (sd_event_new(&gateway.event) < 0)
 		errx(EXIT_FAILURE, "cannot create an event loop");
 	if (settings_read(&gateway.settings, config ?: dialect.file, error, sizeof(error)) ||
@@ -95,13 +90,11 @@ static bool open_store(void)
 		exit(EXIT_FAILURE);
 	}
 	group = store_group(gateway.store)->number;
-	long_paths = length_long(&gateway);
 	store_stop(&gateway);
 	if (exports)
 		copy_fetch(group, gateway.settings.prefix, dry_run || allow_writes);
 	else
 		copy_open(group, gateway.settings.prefix, replace);
-	return long_paths;
 }
 
 static void import(void)
@@ -132,15 +125,14 @@ static int export_tree(void)
 int main(int argc, char **argv)
 {
 	struct survey survey;
-	bool long_paths;
 
 	read_arguments(argc, argv);
 	spool_open();
-	long_paths = open_store();
+	open_store();
 	logins_open(&logins);
 	if (exports)
 		return export_tree();
-	survey = scan_read(long_paths);
+	survey = scan_read();
 	link_close();
 	if (survey.unfit)
 		errx(EXIT_FAILURE, "%" PRIu64 " of the nodes cannot be imported; nothing was written",

@@ -23,7 +23,6 @@ enum problem { UNREADABLE, HIDDEN_DIGEST, SCHEME, LONG_PATH, BAD_PATH, LARGE, PR
 })
 
 static uint64_t reported[PROBLEMS];
-static size_t path_most;
 
 static bool ends_with(struct bytes bytes, const char *end)
 {
@@ -73,10 +72,6 @@ static bool is_unfit(const struct znode *node)
 	if (node->path.length > PATH_MOST)
 		return report(LONG_PATH, node, "the path has %zu bytes; the limit is %u",
 			      node->path.length, PATH_MOST);
-	if (node->path.length > path_most)
-		return report(LONG_PATH, node,
-			      "the path has %zu bytes; the limit is %zu" LENGTH_REMEDY,
-			      node->path.length, path_most);
 	if (!path_valid(node->path))
 		return report(BAD_PATH, node, "the path has a character that is not allowed");
 	if (node->data.length > options.request_size)
@@ -147,14 +142,13 @@ static bool ask_child(struct spool_cursor *parent)
 }
 
 /* Breadth first, with the spool as the queue: so memory does not grow with the tree. */
-struct survey scan_read(bool long_paths)
+struct survey scan_read(void)
 {
 	uint64_t asked = 0, taken = 0, known = 0;
 	struct spool_cursor parent = { .next = 0 };
 	struct survey survey = { .nodes = 0 };
 	off_t parents[SOURCE_WINDOW];
 
-	path_most = long_paths ? PATH_MOST : PATH_SHORT;
 	show_phase("reading nodes found so far");
 	source_sync();
 	source_ask("/", true);

@@ -15,7 +15,7 @@ struct survey {
 };
 
 /* Read the tree into the spool, parents first. */
-struct survey scan_read(bool long_paths);
+struct survey scan_read(void);
 /* Compare the spool with the source. Returns how many nodes differ, and names the first ones. */
 uint64_t scan_verify(void);
 /* Is @path one of ZooKeeper's own nodes, which are in the spool but are not copied? */

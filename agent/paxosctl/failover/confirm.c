@@ -16,7 +16,7 @@
 #include "volume.h"
 
 #define ADDRESS_KEYS	PAXOS_KEYS_LOCK PAXOS_ADDRESS_LOCK
-#define BATCH		16	/* keys that fit in an entry at every feature level */
+#define BATCH		16	/* keys that fit in one entry */
 #define OLD_HOSTS_MS	1500	/* until an agent that has just started reports them */
 #define GONE_MS		6000	/* until it no longer reports one that has just rejoined */
 #define AGENT_MS	3000	/* it looks every 2 s */

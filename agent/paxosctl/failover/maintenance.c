@@ -8,31 +8,11 @@
 #include "paxosctl/cli/print.h"
 #include "paxosctl/cli/view.h"
 
-/* From this one on, no member ends a host's lease in maintenance mode. */
-#define LEVEL 3
-
 const struct option_spec maintenance_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
 	OPTION_END
 };
-
-static int check_level(const struct arguments *arguments)
-{
-	struct asking asking = { 0 };
-	static struct group_view view;
-	int result = EXIT_FINE;
-
-	if (change_begin(&asking, arguments))
-		result = EXIT_ERROR;
-	else if (view_get(asking.kernel, asking.group, &view))
-		result = view_complain(arguments, asking.kernel, asking.group);
-	else if (view.level.value < LEVEL)
-		result = wrong(arguments, "this needs feature level %u: once all hosts run this build and its modules, run paxosctl level %u",
-			       LEVEL, LEVEL);
-	kernel_close(asking.kernel);
-	return result;
-}
 
 /* It must work in a store that is full, or flooded with requests. */
 static int switch_mode(struct store *store, bool on)
@@ -115,9 +95,6 @@ int run_maintenance(const struct arguments *arguments)
 
 	if (word && !on && strcmp(word, "off"))
 		return wrong(arguments, "'%s': this must be on or off", word);
-	result = word ? check_level(arguments) : EXIT_FINE;
-	if (result)
-		return result;
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
 	view.group = store.group;

@@ -52,7 +52,7 @@ struct worker {
 	struct cgroup cgroup;
 };
 
-/* A module that is being reloaded has no group at first, and then no feature level. */
+/* A module that is being reloaded has no group at first. That of 1.6 then refuses claims. */
 static bool may_pass(int error)
 {
 	return error == PAXOS_UNKNOWN || error == -ENOLINK || error == -EUNATCH ||

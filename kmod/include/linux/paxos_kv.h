@@ -45,9 +45,7 @@
  *	-EMSGSIZE	over the limits below; or a read has met a large value
  *			without paxos_kv_allow_large(), or a long key
  *	-EINVAL		an item makes no sense, or is out of order
- *	-E2BIG		over 32767 items in a section, or over 512 before the
- *			group has agreed on feature level 4
- *	-EPROTONOSUPPORT  a range, before the group has agreed on feature level 2
+ *	-E2BIG		over 32767 items in a section
  *	-EINTR		a fatal signal; the request may be carried out
  *			nevertheless
  *
@@ -64,14 +62,14 @@
  *	-ERANGE		that revision does not exist yet
  *
  * Limits: a key has at most 1024 bytes, a value PAXOS_KV_VALUE_MAX, and a
- * transaction (all items, keys and values) PAXOS_KV_TXN_MAX; below feature level 4,
- * PAXOS_KV_SMALL_MAX. For each group on a host, 1024 requests, of which the large
+ * transaction (all items, keys and values) PAXOS_KV_TXN_MAX.
+ * For each group on a host, 1024 requests, of which the large
  * ones have 64 MiB together, 64 linearizable reads and 16384 watches can be under
  * way, including those over netlink. While
  * the store has leases, PAXOS_RESERVE of the requests are set aside for keeps
  * and for fencing.
  *
- * From feature level 5 on, programs can put long keys (uapi/linux/paxos_kv.h). A
+ * Programs can put long keys (uapi/linux/paxos_kv.h). A
  * subsystem is never given one: a read or a watch that reaches one fails, and a
  * transaction that finds one takes effect, but ends as unknown. Locks, elections,
  * queues, services and fencing never meet one.

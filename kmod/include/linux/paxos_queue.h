@@ -28,7 +28,7 @@
  * @lease: that the claim belongs to
  * @id_len: of @id
  * @id: of the item
- * @deliveries: 1 the first time; 0 below feature level 6
+ * @deliveries: 1 the first time
  */
 struct paxos_queue_claim {
 	u64 token;

@@ -309,8 +309,7 @@ static int write_items(struct kv_writer *writer,
  * Return: 0 if done() will be called, exactly once, perhaps before this
  * returns. Otherwise nothing was proposed, and done() will not be called:
  * -EAGAIN, -ENOMEM, -ENOLINK, -EUNATCH, -ESHUTDOWN, -ENOTRECOVERABLE, -EPROTO,
- * -EBADMSG, -EMSGSIZE, -EINVAL, -E2BIG, -EPROTONOSUPPORT as in
- * linux/paxos_kv.h.
+ * -EBADMSG, -EMSGSIZE, -EINVAL, -E2BIG as in linux/paxos_kv.h.
  */
 int paxos_kv_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
 		    const struct paxos_kv_item *items, unsigned int n_items,
@@ -320,8 +319,7 @@ int paxos_kv_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
 	struct kv_writer writer = { .section = KV_IF };
 	int err;
 
-	writer.large = (size > KV_ENTRY_MAX || n_items > KV_ITEMS_FEW) &&
-		       kv_level(kv->replica) >= 4;
+	writer.large = size > KV_ENTRY_MAX || n_items > KV_ITEMS_FEW;
 	if (size > kv_writer_room(&writer))
 		return -EMSGSIZE;
 	writer.bytes = kv_memory(size, gfp);
@@ -521,7 +519,7 @@ int kv_user_submit(struct paxos_kv *kv, struct paxos_kv_request *request,
 	struct kv_writer writer = { .bytes = bytes };
 
 	kv_entry_numbers(&writer, type, number,
-			 type == KV_LIMIT ? kv_limit_how(kv->replica, number) : 0);
+			 type == KV_LIMIT ? kv_limit_how(number) : 0);
 	return request_submit(kv, request, &writer,
 			      type == KV_KEEP ? number : 0, gfp, timeout_ms);
 }
@@ -556,8 +554,6 @@ int kv_user_numbers(struct paxos_kv *kv, enum kv_type type, u64 number,
  */
 int paxos_kv_compact(struct paxos_kv *kv, u64 revision, u32 timeout_ms)
 {
-	return kv_user_numbers(kv, kv_level(kv->replica) >= 2 ?
-				   KV_COMPACT_BELOW : KV_COMPACT,
-			       revision, NULL, timeout_ms);
+	return kv_user_numbers(kv, KV_COMPACT_BELOW, revision, NULL, timeout_ms);
 }
 EXPORT_SYMBOL_GPL(paxos_kv_compact);

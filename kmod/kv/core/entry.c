@@ -23,10 +23,7 @@ bool kv_entry_ours(const void *bytes, u32 len)
 	return le32_to_cpu(magic) == KV_MAGIC;
 }
 
-/*
- * The feature level on which the group must have agreed before an entry is
- * proposed, so that every member knows its version.
- */
+/* The first feature level whose builds all know the version of this entry. */
 u8 kv_entry_level(const void *bytes, u32 len)
 {
 	struct kv_header header;

@@ -20,14 +20,13 @@
  * entry that is malformed in its version is so for every member, and changes
  * nothing.
  *
- * An entry has the lowest version that knows all of it: 2 if it has anything
- * that is marked "version 2" below, else 1. So whatever a member applied with a
- * build that knows version 1 only, later builds apply just like that, whether
- * the group has agreed on a higher feature level by then or not. Version 2 is
- * proposed only after it has agreed on level 2, because a build that does not
- * know that version would stop. In the same way KV_RETIME, and an entry that may
- * use reserved room, have version 3, and need level 3; what is marked with a later
- * version needs that level.
+ * An entry has the lowest version that knows all of it: the highest with which any
+ * of its parts is marked below, else 1. An entry that may use reserved room has
+ * version 3. Applying an entry never depends on the group's feature level.
+ *
+ * A build stops at a version that it does not know. Every build that can be a member
+ * knows those up to 6, so they are proposed at any level. A later version must wait
+ * until paxos_level() has reached its number.
  *
  * A transaction that is longer than an entry is written just the same, and cut
  * into fragments. These have the same instance and seq. The store holds them until

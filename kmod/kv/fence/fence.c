@@ -364,7 +364,7 @@ int kv_fence_keep(struct kv_replica *replica, u64 lease, u64 ttl, u64 sent)
  * @ttl: the new time, in ms
  *
  * Return: 0; -EINVAL as for kv_fence_keep(); -EUSERS: a subsystem counts on the
- * present time; -EPROTONOSUPPORT: the group is below feature level 3.
+ * present time; an error of kv_replica_enter().
  */
 int kv_fence_retime(struct kv_replica *replica, u64 ttl)
 {
@@ -381,11 +381,7 @@ int kv_fence_retime(struct kv_replica *replica, u64 ttl)
 	err = kv_replica_enter(replica);
 	if (err)
 		return err;
-	if (paxos_level(replica->handle) < 3)
-		err = -EPROTONOSUPPORT;
 	kv_replica_leave(replica);
-	if (err)
-		return err;
 	mutex_lock(&replica->mutex);
 	kv_renew_start(fence, ttl);
 	mutex_unlock(&replica->mutex);

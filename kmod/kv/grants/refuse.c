@@ -42,10 +42,6 @@ int kv_refuse(struct netlink_ext_ack *extack, int err)
 		NL_SET_ERR_MSG(extack,
 			       "the store is larger than this host allows outside the initial user namespace");
 		break;
-	case -EPROTONOSUPPORT:
-		NL_SET_ERR_MSG(extack,
-			       "this needs feature level 2: once all hosts have this build, run: paxosctl level 2");
-		break;
 	case -EMSGSIZE:
 		NL_SET_ERR_MSG(extack,
 			       "a key or value is larger than this program can read: upgrade it");

@@ -9,44 +9,21 @@
 
 /* The netlink commands that change the store. Each becomes an entry. */
 
-#define RAISE_TO(level)	": once all hosts have this build, run: paxosctl level " #level
-
-/* The limit of a transaction that has asked for PAXOS_KV_A_BULK. */
-static void bulk_refuse(struct genl_info *info, const struct nlattr *attr,
-			const struct kv_writer *writer)
-{
-	if (writer->bulk)
-		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a value has at most 1572864 bytes, a transaction 8388608, and a section 262143 items");
-	else
-		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a transaction has at most 1638400 bytes and 32767 items below feature level 5: see paxosctl level");
-}
-
 /* Set a message if @writer could not take @attr. */
 static int item_refuse(struct genl_info *info, const struct nlattr *attr,
 		       const struct kv_writer *writer)
 {
-	const struct kv_pass *pass = info->user_ptr[1];
-
 	if (!writer->err)
 		return 0;
-	if (writer->err != -EINVAL && writer->large && writer->nests <= KV_NESTS_MAX &&
-	    kv_nl_flag(info->attrs[PAXOS_KV_A_BULK]) && !pass->scope.granted)
-		bulk_refuse(info, attr, writer);
-	else if (writer->err == -EMSGSIZE && writer->large)
+	if (writer->err != -EINVAL && writer->bulk && writer->nests <= KV_NESTS_MAX)
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a value has at most 1572864 bytes, and a transaction 1638400");
+				    "a value has at most 1572864 bytes, a transaction 8388608, and a section 262143 items");
 	else if (writer->err == -EMSGSIZE)
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a transaction has at most 32768 bytes below feature level 4");
-	else if (writer->err == -E2BIG &&
-		 (writer->large || writer->nests > KV_NESTS_MAX))
-		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a section has at most 32767 items and 256 nested transactions");
+				    "a value has at most 1572864 bytes, and a transaction 1638400");
 	else if (writer->err == -E2BIG)
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a section has at most 512 items below feature level 4");
+				    "a section has at most 32767 items and 256 nested transactions");
 	else
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
 				    "invalid transaction item, or items out of order");
@@ -138,23 +115,6 @@ static int parse_item(struct genl_info *info, struct nlattr *attr,
 	return item_refuse(info, attr, writer);
 }
 
-/* The group's feature level is below the version of @writer's entry. */
-static int level_refuse(struct genl_info *info, const struct kv_writer *writer)
-{
-	if (writer->version == 6)
-		GENL_SET_ERR_MSG(info, "this needs feature level 6" RAISE_TO(6));
-	else if (writer->version == 5 && writer->long_keys)
-		GENL_SET_ERR_MSG(info,
-				 "a key has at most 1024 bytes below feature level 5" RAISE_TO(5));
-	else if (writer->version == 5)
-		GENL_SET_ERR_MSG(info, "this needs feature level 5" RAISE_TO(5));
-	else if (writer->version == 4)
-		GENL_SET_ERR_MSG(info, "this needs feature level 4" RAISE_TO(4));
-	else
-		kv_refuse(info->extack, -EPROTONOSUPPORT);
-	return -EPROTONOSUPPORT;
-}
-
 /* An entry that has timed out may still be in the log, but no longer counts for its user. */
 #define GRANTED_TIMEOUT_MIN	1000U
 
@@ -214,8 +174,6 @@ static int change_propose(struct genl_info *info, struct kv_writer *writer)
 		kv_answer_free(&answer);
 	else
 		err = kv_call(replica, &answer, writer, rank, GFP_KERNEL_ACCOUNT, timeout);
-	if (err == -EPROTONOSUPPORT)
-		return level_refuse(info, writer);
 	if (err)
 		return kv_refuse(info->extack, err);
 	kv_usage_count(&replica->usage, pass);
@@ -261,14 +219,12 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	/* an item takes more of the message than of the entry */
 	size = info->nlhdr->nlmsg_len + sizeof(struct kv_header) +
 	       sizeof(struct kv_counts);
-	/* a short one reaches neither limit, whatever the level is */
+	/* a short one reaches neither limit */
 	if (size > KV_ITEMS_FEW * sizeof(struct kv_wire_item)) {
 		const struct kv_pass *pass = info->user_ptr[1];
-		const u8 level = kv_level(info->user_ptr[0]);
 
-		writer.large = level >= 4;
-		writer.bulk = level >= 5 && kv_nl_flag(info->attrs[PAXOS_KV_A_BULK]) &&
-			      !pass->scope.granted;
+		writer.large = true;
+		writer.bulk = kv_nl_flag(info->attrs[PAXOS_KV_A_BULK]) && !pass->scope.granted;
 		size = min_t(size_t, size, kv_writer_room(&writer));
 	}
 	writer.long_keys = kv_nl_flag(info->attrs[PAXOS_KV_A_LONG]);
@@ -303,7 +259,7 @@ static const struct {
 	[PAXOS_KV_CMD_GRANT] = { KV_GRANT, PAXOS_KV_A_TTL },
 	[PAXOS_KV_CMD_KEEP] = { KV_KEEP, PAXOS_KV_A_LEASE },
 	[PAXOS_KV_CMD_REVOKE] = { KV_REVOKE, PAXOS_KV_A_LEASE },
-	[PAXOS_KV_CMD_COMPACT] = { KV_COMPACT, PAXOS_KV_A_REVISION },
+	[PAXOS_KV_CMD_COMPACT] = { KV_COMPACT_BELOW, PAXOS_KV_A_REVISION },
 	[PAXOS_KV_CMD_LIMIT] = { KV_LIMIT, PAXOS_KV_A_LIMIT },
 };
 
@@ -324,7 +280,7 @@ static int limit_how(struct genl_info *info, u64 bytes, u64 *how)
 	struct kv_replica *replica = info->user_ptr[0];
 
 	*how = kv_nl_flag(info->attrs[PAXOS_KV_A_INITIAL]) ? KV_LIMIT_INITIAL :
-							     kv_limit_how(replica, bytes);
+							     kv_limit_how(bytes);
 	if (*how != KV_LIMIT_INITIAL || !kv_limit_said(replica))
 		return 0;
 	GENL_SET_ERR_MSG(info, "the limit was set before, or the store came from a snapshot");
@@ -371,8 +327,6 @@ int kv_nl_numbers(struct sk_buff *skb, struct genl_info *info)
 		return -EEXIST;
 	if (type == KV_GRANT && chosen_lease(info, &only))
 		return -EINVAL;
-	if (type == KV_COMPACT && kv_level(info->user_ptr[0]) >= 2)
-		type = KV_COMPACT_BELOW;
 	kv_entry_numbers(&writer, type, number, only);
 	return change_propose(info, &writer);
 }

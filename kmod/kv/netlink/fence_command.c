@@ -45,10 +45,6 @@ static int refuse(struct genl_info *info, int err)
 		GENL_SET_ERR_MSG(info,
 				 "a kernel subsystem relies on the current settings of the host's lease");
 		break;
-	case -EPROTONOSUPPORT:
-		GENL_SET_ERR_MSG(info,
-				 "this needs feature level 3: see paxosctl level");
-		break;
 	case -EHOSTDOWN:
 		GENL_SET_ERR_MSG(info, "the cluster is inert: see paxosctl status");
 		break;

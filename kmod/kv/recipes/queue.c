@@ -190,7 +190,7 @@ EXPORT_SYMBOL_GPL(paxos_queue_ack);
  * @name_len: of @name
  * @claim: from paxos_queue_pop()
  * @delay_ms: for how long at least the item is not delivered; PAXOS_QUEUE_DEAD: it
- *            becomes a dead letter. Anything but 0 needs feature level 6
+ *            becomes a dead letter
  * @timeout_ms: as for paxos_kv_submit()
  *
  * The item keeps its position. A dead letter returns to the queue with no deliveries.

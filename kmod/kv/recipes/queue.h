@@ -10,8 +10,6 @@
 #include <linux/slab.h>
 #include "kv/recipes/recipes.h"
 
-#define KV_LEVEL_QUEUES	6
-
 struct kv_queue *kv_queue_new(const char *name, size_t name_len, const char *id, size_t id_len);
 int kv_queue_each(struct kv_replica *replica, const struct kv_queue *queue, enum kv_part part,
 		  u64 *revision, kv_found found, void *context);

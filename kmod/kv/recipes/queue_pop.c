@@ -115,30 +115,8 @@ static int pop_claim(struct pop *pop, struct paxos_kv_request *request)
 	return err ?: !request->lease;
 }
 
-/* Below feature level 6, all workers race for the item that they have seen. */
-static int pop_race(struct pop *pop, struct paxos_kv_request *request)
-{
-	const struct kv_queue *queue = pop->queue;
-	u64 *lease = &pop->claim->lease;
-	struct paxos_kv_item items[5];
-	int err = paxos_kv_grant(pop->kv, pop->terms->ttl_ms, lease, pop->timeout);
-
-	items[0] = kv_queue_if(queue, KV_PART_ORDER, KV_GREATER, 0);
-	items[1] = kv_queue_if(queue, KV_PART_ITEM, KV_GREATER, 0);
-	items[2] = kv_queue_if(queue, KV_PART_CLAIM, KV_EQUAL, 0);
-	items[3] = kv_queue_do(KV_PUT, queue, KV_PART_CLAIM, *lease);
-	items[4] = kv_queue_do(KV_GET, queue, KV_PART_ITEM, 0);
-	err = err ?: paxos_kv_txn(pop->kv, request, items, 5, pop->timeout);
-	if (err || request->succeeded)
-		return err;
-	/* a place without an item would stay first for ever */
-	items[0] = kv_queue_if(queue, KV_PART_ITEM, KV_EQUAL, 0);
-	items[1] = kv_queue_do(KV_DELETE, queue, KV_PART_ORDER, 0);
-	return paxos_kv_txn(pop->kv, request, items, 2, pop->timeout) ?: 1;
-}
-
 /* If this does not return 0, no claim stays. */
-static int pop_try(struct pop *pop, bool atomic)
+static int pop_try(struct pop *pop)
 {
 	const u16 prefix = pop->queue->prefix[KV_PART_ITEM];
 	struct paxos_kv_request request = { .page = pop->page };
@@ -147,10 +125,10 @@ static int pop_try(struct pop *pop, bool atomic)
 	int err;
 
 	claim->lease = 0;
-	err = atomic ? pop_claim(pop, &request) : pop_race(pop, &request);
+	err = pop_claim(pop, &request);
 	if (!err && pop->page->count) {
 		claim->token = request.revision;
-		claim->deliveries = atomic ? item->version : 0;
+		claim->deliveries = item->version;
 		claim->id_len = item->key_len - prefix;
 		memcpy(claim->id, item->key + prefix, claim->id_len);
 		return 0;
@@ -173,7 +151,7 @@ static int pop_try(struct pop *pop, bool atomic)
  * A new item wakes one of the callers that wait on each host.
  *
  * Context: Process context, sleeps; a fatal signal ends it. Not from done().
- * Return: As paxos_queue_pop(); -EPROTONOSUPPORT: @terms need feature level 6.
+ * Return: As paxos_queue_pop().
  */
 int paxos_queue_take(struct paxos_kv *kv, const char *name, size_t name_len,
 		     const struct paxos_queue_terms *terms, struct paxos_queue_claim *claim,
@@ -190,14 +168,11 @@ int paxos_queue_take(struct paxos_kv *kv, const char *name, size_t name_len,
 	if (IS_ERR(pop.queue))
 		return PTR_ERR(pop.queue);
 	do {
-		const bool atomic = terms->attempts || terms->dead ||
-				    kv_level(kv->replica) >= KV_LEVEL_QUEUES;
-
 		err = pop_look(&pop, until);
-		/* only a quorum can say that there is no item, or which one is first */
-		if (err == -ENOENT || (!err && !atomic))
+		/* only a quorum can say that there is no item */
+		if (err == -ENOENT)
 			err = kv_queue_barrier(kv->replica, timeout_ms) ?: pop_look(&pop, until);
-		err = err ?: pop_try(&pop, atomic);
+		err = err ?: pop_try(&pop);
 	} while (err == 1);
 	kfree(pop.queue);
 	return err;

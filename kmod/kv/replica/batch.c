@@ -176,7 +176,7 @@ bool kv_batch_join(struct kv_call *call, u32 timeout)
 
 	/* without a quorum the caller should hear the reason, and at once */
 	if (call->places > KV_PLACES_KEEP || timeout < TIMEOUT_MIN ||
-	    !READ_ONCE(replica->quorum) || paxos_level(replica->handle) < 4)
+	    !READ_ONCE(replica->quorum))
 		return false;
 	spin_lock_bh(&replica->lock);
 	joins = batch_open(replica);

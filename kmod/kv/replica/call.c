@@ -201,18 +201,6 @@ static struct kv_call *call_alloc(struct kv_replica *replica, u32 len,
 	return call;
 }
 
-/* The feature level of the group; 0 if the store is useless. */
-u8 kv_level(struct kv_replica *replica)
-{
-	u8 level;
-
-	if (kv_replica_enter(replica))
-		return 0;
-	level = paxos_level(replica->handle);
-	kv_replica_leave(replica);
-	return level;
-}
-
 static int call_probe(struct kv_call *call, u32 timeout)
 {
 	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_numbers)];
@@ -231,12 +219,9 @@ static int call_propose(struct kv_call *call, const void *bytes, u32 len,
 {
 	struct kv_replica *replica = call->replica;
 	struct paxos_handle *handle = replica->handle;
-	u8 level = kv_entry_level(bytes, len);
 	bool keeps = call->lease;
 	int err;
 
-	if (level && level > paxos_level(handle))
-		return -EPROTONOSUPPORT;
 	if (call->len) {
 		if (bytes != call->entry)
 			memcpy(call->entry, bytes, len);
@@ -260,13 +245,12 @@ static int call_propose(struct kv_call *call, const void *bytes, u32 len,
  * kv_call() - propose an entry
  * @replica: the store
  * @answer: sent when the entry was applied or is lost; taken over in any case
- * @writer: the entry, which is signed here; large only at feature level 4
- * @rank: what it may use of the reserves; of the room only at feature level 3
+ * @writer: the entry, which is signed here
+ * @rank: what it may use of the reserves
  * @gfp: for the call, and for a copy of a large entry
  * @timeout: in ms
  *
- * Return: 0: @answer will be sent, once. An error of paxos_propose(), or
- * -EPROTONOSUPPORT: a member may not know such an entry: @answer is freed.
+ * Return: 0: @answer will be sent, once. An error of paxos_propose(): @answer is freed.
  */
 int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	    struct kv_writer *writer, struct kv_rank rank, gfp_t gfp,
@@ -301,10 +285,9 @@ int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	}
 
 	kv_entry_sign(writer, replica->instance, call->seq);
+	kv_entry_reserves(writer, rank.reserves);
 	err = kv_replica_enter(replica);
 	if (!err) {
-		if (rank.reserves && paxos_level(replica->handle) >= 3)
-			kv_entry_reserves(writer, rank.reserves);
 		err = call_propose(call, writer->bytes, writer->len, timeout);
 		kv_replica_leave(replica);
 	}

@@ -55,12 +55,6 @@ static void history_call(struct kv_replica *replica, enum kv_type type, u64 numb
 		replica->compact_at = now + AGAIN_MS;
 }
 
-static void history_propose(struct kv_replica *replica, u64 revision, u64 now)
-{
-	history_call(replica, kv_level(replica) >= 2 ? KV_COMPACT_BELOW : KV_COMPACT,
-		     revision, now);
-}
-
 /*
  * A host that is still replaying the log proposes nothing: a later entry may
  * have raised the limit, or asked for all history.
@@ -89,8 +83,8 @@ static bool history_make_room(struct kv_replica *replica)
 	if (store->history_unsaid)
 		history_call(replica, KV_HISTORY, KV_HISTORY_ALL, now);
 	else
-		history_propose(replica, kv_revision_freeing(store, surplus),
-				now);
+		history_call(replica, KV_COMPACT_BELOW, kv_revision_freeing(store, surplus),
+			     now);
 	return true;
 }
 
@@ -206,5 +200,5 @@ void kv_history_tick(struct kv_replica *replica, bool leads)
 	kv_barrier_ask(replica);
 	if (revision && history_may_propose(replica, now) &&
 	    (leads || now - replica->compact_due >= OTHERS_MS))
-		history_propose(replica, revision, now);
+		history_call(replica, KV_COMPACT_BELOW, revision, now);
 }

@@ -74,8 +74,7 @@ bool kv_limit_said(struct kv_replica *replica)
 }
 
 /* How to propose a limit of @bytes, so that no KV_LIMIT_INITIAL replaces it. */
-enum kv_limit kv_limit_how(struct kv_replica *replica, u64 bytes)
+enum kv_limit kv_limit_how(u64 bytes)
 {
-	return bytes == KV_LIMIT_DEFAULT && kv_level(replica) >= 5 ? KV_LIMIT_MEANT :
-								     KV_LIMIT_PLAIN;
+	return bytes == KV_LIMIT_DEFAULT ? KV_LIMIT_MEANT : KV_LIMIT_PLAIN;
 }

@@ -316,7 +316,6 @@ u64 kv_lease_deadline(const struct kv_replica *replica,
 		      const struct kv_lease *lease);
 
 /* call.c: process context */
-u8 kv_level(struct kv_replica *replica);
 int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	    struct kv_writer *writer, struct kv_rank rank, gfp_t gfp,
 	    u32 timeout);
@@ -408,6 +407,6 @@ int kv_limit_check(struct kv_replica *replica, u64 bytes,
 bool kv_limit_said(struct kv_replica *replica);
 int kv_info(struct kv_replica *replica, struct paxos_kv_info *info);
 /* limit.c: any context but hard interrupt */
-enum kv_limit kv_limit_how(struct kv_replica *replica, u64 bytes);
+enum kv_limit kv_limit_how(u64 bytes);
 
 #endif

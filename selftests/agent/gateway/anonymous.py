@@ -167,7 +167,7 @@ def start(*command, **options):
 def run(test, work):
     global path
     path = f"{work}/etcd.sock"
-    start("build/fake/paxos-fake", "--level", "6", work, stdout=subprocess.PIPE).stdout.readline()
+    start("build/fake/paxos-fake", work, stdout=subprocess.PIPE).stdout.readline()
     with open(f"{work}/etcd.conf", "w") as file:
         file.write(f"Listen = {path}\n")
     files = 256 if test in FEW_FILES else most

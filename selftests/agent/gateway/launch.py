@@ -153,9 +153,8 @@ class Gateways(Generic[Kind]):
     kind: type[Kind]
     program: Path
 
-    def __init__(self, count: int = 1, *lines: str, program: str | Path | None = None,
-                 level: int = 6) -> None:
-        self.count, self.lines, self.level = count, lines, level
+    def __init__(self, count: int = 1, *lines: str, program: str | Path | None = None) -> None:
+        self.count, self.lines = count, lines
         self.program = Path(program or self.program).absolute()
 
     def __enter__(self) -> Gateways[Kind]:
@@ -164,7 +163,7 @@ class Gateways(Generic[Kind]):
             self.kernel = kernel = Server(self.work)
             cleanup.callback(kernel.end, signal.SIGKILL)
             kernel.launch([BUILD / "fake/paxos-fake", "--members", str(max(self.count, 3)),
-                           "--level", str(self.level), self.work], lambda: "ready" in kernel.log())
+                           self.work], lambda: "ready" in kernel.log())
             self.gateways = [self.kind(self.work, member, self.program, self.lines)
                              for member in range(1, self.count + 1)]
             for gateway in self.gateways:

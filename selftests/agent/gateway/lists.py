@@ -238,7 +238,7 @@ def a_range_that_is_too_large_names_its_limit():
 
 def start(work):
     global gateway, kv, port
-    started.append(subprocess.Popen(["build/fake/paxos-fake", "--level", "6", work],
+    started.append(subprocess.Popen(["build/fake/paxos-fake", work],
                                     stdout=subprocess.PIPE))
     started[0].stdout.readline()
     host = dict(os.environ, LD_PRELOAD=os.path.abspath("build/fake/preload.so"),

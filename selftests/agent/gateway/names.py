@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
-"""What feature level 5 adds to the gateways: names of 4 KiB, and every multi of up to 1 MB.
+"""The gateways take names of 4 KiB, and every multi of up to 1 MB.
 
 usage: names.py [WORD...]     only the tests whose names contain a WORD
 """
@@ -18,13 +18,12 @@ from testing import cleanup, equal, main, until
 
 # 4,096 bytes in 64 levels
 NAME = "".join(f"/{level:063}" for level in range(64))
-REMEDY = "below feature level 5: once all hosts have this build, run: paxosctl level 5"
 FRAME_MOST = 0xfffff
 GUARDED = (Acl(raw.ALL, "ip", "127.0.0.1"),)
 
 
-def cluster(level=5):
-    return cleanup.enter_context(Cluster(0, level=level))
+def cluster():
+    return cleanup.enter_context(Cluster(0))
 
 
 def longest_prefix(kind):
@@ -114,30 +113,6 @@ def test_long_names_in_consul():
     ok(other, "DELETE", f"kv/{keys[0]}")
     equal(consul.request("GET", f"/v1/kv/{keys[0]}")[0], 404)
     until(lambda: not consul.paxosctl("kv", "get", "--prefix", f"{'consul':-<63}/delay/"))
-
-
-def test_long_names_below_level_5_are_refused_with_the_limit_and_the_remedy():
-    etcd, zookeeper, consul = gateways = cluster(level=4).all_three()
-    zk, path = zookeeper.zookeeper(), "/" + "x" * 4095
-    equal(etcd.etcd("kv/put", key=path.encode())["message"], "etcdserver: request is too large")
-    assert "error" not in etcd.etcd("kv/deleterange", key=path.encode())
-    equal(consul.request("PUT", f"/v1/kv{path}"), (400, f"Key exceeds 1010 byte limit {REMEDY}"))
-    equal(zk.call(create(path)).err, Error.BAD_ARGUMENTS)
-    equal(zk.call(raw.exists(path, watch=True)).err, Error.NO_NODE)
-    equal(zk.call(multi(*(create(f"/{n:0900}", flags=EPHEMERAL, acl=GUARDED)
-                          for n in range(1000)))).err, Error.BAD_ARGUMENTS)
-    until(lambda: all(REMEDY in gateway.log() for gateway in gateways))
-    until(lambda: "items below feature level 5: see paxosctl level" in zookeeper.log())
-    stream = watch(etcd, path.encode())
-    assert next(stream)["created"]
-
-    # No restart is needed, and the watches from before are served.
-    etcd.fault("level 5")
-    assert "error" not in etcd.etcd("kv/put", key=path.encode())
-    equal(base64.b64decode(next(stream)["events"][0]["kv"]["key"]), path.encode())
-    equal(consul.request("PUT", f"/v1/kv{path}")[0], 200)
-    zk.ok(create(path))
-    equal([event.path for event in zk.events], [path])
 
 
 def fullest(requests):

@@ -158,23 +158,6 @@ def test_each_prefix_has_its_own_member_list():
     lists(first[0], *first[:2])
 
 
-def test_member_lists_during_an_upgrade():
-    """Earlier releases write and read etcd-urls/MEMBER."""
-    hosts, old = cluster(), "http://old:2379"
-    new = hosts.prepare("etcd")
-    for member in 1, 2:
-        new.paxosctl("kv", "put", "--reserved", f"etcd-urls/{member}", old)
-    other = hosts.start("etcd", "Prefix = other/")
-    until(lambda: "of/1/other/" in new.paxosctl("kv", "get", "--prefix", "etcd-urls/"))
-    equal(urls(other), [f"http://{other.address}"])
-    assert old in new.paxosctl("kv", "get", "etcd-urls/1")
-
-    new = cluster().start("etcd", "Prefix = only/")
-    new.paxosctl("kv", "put", "--reserved", "etcd-urls/2", old)
-    until(lambda: new.address in new.paxosctl("kv", "get", "--prefix", "etcd-urls/1"))
-    equal(urls(new), [f"http://{new.address}", old])
-
-
 def test_prefixes_must_not_overlap():
     hosts = cluster()
     etcd = hosts.start("etcd", "Prefix = apps/etcd/")

@@ -287,9 +287,6 @@ static void test_a_module_is_too_old(void **state)
 	assert_non_null(strstr(fails(-EOPNOTSUPP, REQUEST(GET, .key = S("a")))->text, "module"));
 	inject(FAULT_REFUSE, TXN, 2, -ERANGE, "integer out of range");
 	fails(-EOPNOTSUPP, PUT("a", "1"));
-	fake.level = 1;
-	fails(-EPROTONOSUPPORT,
-	      REQUEST(TXN, ITEMS(paxos_do(THEN, PAXOS_KV_OPERATION_GET_RANGE, S("a")))));
 }
 
 static void test_compacted(void **state)

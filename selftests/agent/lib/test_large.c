@@ -137,9 +137,6 @@ static void test_each_refusal_says_why(void **state)
 	assert_whole(works(REQUEST(GET, .key = S("a")))->pairs, 100);
 	assert_int_equal(kernel.sends, 2);
 	fake.attr_max = PAXOS_KV_A_MAX;
-	fake.level = 3;
-	assert_non_null(strstr(fails(-EMSGSIZE, PUT_LARGE("a", MOST))->text, "feature level 4"));
-	fake.level = 4;
 	kernel.buffer = SMALL_BUFFER;
 	client = client_new(1);
 	assert_non_null(strstr(fails(-EMSGSIZE, PUT_LARGE("a", MOST))->text, "wmem_max"));

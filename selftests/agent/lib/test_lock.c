@@ -243,14 +243,16 @@ static void test_joining_fails(void **state)
 }
 
 /* In both cases it must join without comparing a range. */
-static void test_on_level_1_or_with_the_longest_value(void **state)
+static void test_without_ranges_or_with_the_longest_value(void **state)
 {
 	struct paxos_lock *locks[2];
 	struct paxos_bytes value;
 	unsigned int i;
 
-	for (fake.level = 1; fake.level <= 2; fake.level++) {
-		value = S(filler(fake.level == 1 ? 0 : PAXOS_LOCK_VALUE_MAX));
+	for (int ranges = 0; ranges < 2; ranges++) {
+		value = S(filler(ranges ? PAXOS_LOCK_VALUE_MAX : 0));
+		if (!ranges)
+			inject(FAULT_REFUSE, PAXOS_KV_CMD_TXN, 2, -EPROTONOSUPPORT);
 		for (i = 0; i < 2; i++)
 			locks[i] = paxos_lock_start(client, PAXOS_LOCK_ELECTION, filler(255),
 						    value, TTL, NULL, NULL);
@@ -389,7 +391,7 @@ int main(void)
 		TEST(test_it_outlives_short_faults),
 		TEST(test_it_outlives_a_renewal_without_an_answer),
 		TEST(test_joining_fails),
-		TEST(test_on_level_1_or_with_the_longest_value),
+		TEST(test_without_ranges_or_with_the_longest_value),
 		TEST(test_keys_of_users_are_no_rivals),
 		TEST(test_an_election_and_its_value),
 		TEST(test_a_value_is_set_while_it_joins),

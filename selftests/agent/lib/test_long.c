@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What feature level 5 adds, and what clients see that have not asked for it. */
+/* Long keys, bulk and initial limits, and what clients see that have not asked for them. */
 #include "harness.h"
 
 #define LONGEST		PAXOS_KV_LONG_KEY_MAX
@@ -84,15 +84,12 @@ static void test_a_refusal_names_the_limit_and_the_remedy(void **state)
 {
 	paxos_client_set_long_keys(client, true);
 	fake.attr_max = OLD_MODULE;
-	fake.level = 4;
-	says("1024 bytes with the loaded module: upgrade it on all hosts, and run: paxosctl level 5",
+	says("1024 bytes with the loaded module: upgrade it",
 	     fails(-ENAMETOOLONG, PUT(filler(1025), "")));
 	works(PUT("a", "", .flags = PAXOS_F_BULK));
 	assert_int_equal(kernel.sends, 1);
 	assert_int_equal(paxos_client_key_max(client), PAXOS_KV_KEY_MAX);
 	fake.attr_max = PAXOS_KV_A_MAX;
-	says("1024 bytes below feature level 5: once all hosts have this build, run: paxosctl level 5",
-	     fails(-EPROTONOSUPPORT, PUT(filler(1025), "")));
 	assert_false(works(REQUEST(GET, .key = S(filler(LONGEST))))->n_pairs);
 }
 
@@ -105,8 +102,6 @@ static void test_a_transaction_is_bulk_only_if_it_says_so(void **state)
 	fails(-EMSGSIZE, &txn);
 	txn.flags = PAXOS_F_BULK;
 	works(&txn);
-	fake.level = 4;
-	says("below feature level 5: see paxosctl level", fails(-EMSGSIZE, &txn));
 	fake.attr_max = OLD_MODULE;
 	client = client_new(1);
 	says("with the loaded module", fails(-EMSGSIZE, &txn));

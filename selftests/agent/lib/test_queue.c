@@ -132,37 +132,15 @@ static void test_a_pop_that_loses_goes_on(void **state)
 
 	works(PUSH("a", "1"));
 	works(PUSH("b", "2"));
-	inject(FAULT_HOLD, PAXOS_KV_CMD_TXN, fake.level < 6 ? 2 : 1);
+	inject(FAULT_HOLD, PAXOS_KV_CMD_TXN, 1);
 	submit(&slow, POP(.ttl = 100));
 	run(0);
-	if (fake.level < 6)
-		release(0);
 	run(200);
 	pop("a=1");
 	release(0);
 	run(0);
 	assert_ended(&slow, 0);
 	assert_string_equal(slow.shown, "b=2");
-}
-
-/* With an old module it lists the claims, and then the items at the same revision. */
-static void test_a_pop_that_has_waited_outlives_a_compaction(void **state)
-{
-	struct outcome waiting;
-
-	fake.attr_max = PAXOS_KV_A_TOOK;
-	fake.level = 3;
-	submit(&waiting, POP(.number = 30000));
-	run(20000);
-	inject(FAULT_HOLD, PAXOS_KV_CMD_GET, 2);
-	works(PUSH("a", "1"));
-	run(0);
-	release(0);
-	run(0);
-	works(REQUEST(COMPACT, .revision = works(PUT("k", "1"))->revision));
-	release(0);
-	run(100);
-	assert_ended(&waiting, 0);
 }
 
 static void test_a_place_without_an_item_is_forgotten(void **state)
@@ -212,13 +190,6 @@ static void test_a_pop_costs_the_same_in_a_long_queue(void **state)
 
 	assert_int_equal(pop_cost(100, 10000), few);
 	pop("99997=1");
-}
-
-static void test_an_old_module_has_the_same_order(void **state)
-{
-	fake.attr_max = PAXOS_KV_A_TOOK;
-	fake.level = 3;
-	test_first_in_first_out(state);
 }
 
 static void test_a_pop_is_cancelled_at_any_step(void **state)
@@ -333,59 +304,41 @@ static void test_queues_are_listed(void **state)
 	assert_string_equal(show(works(REQUEST(LENGTH, .key = S("q")))), "z=");
 }
 
-/* Below level 6 the library sends the transactions of the releases. */
-static void test_both_kinds_of_client_share_a_queue(void **state)
+/* A store may hold such claims from the releases up to 1.6. */
+static void test_a_claim_with_a_lease_of_its_own_is_settled(void **state)
 {
-	u64 atomic, plain;
+	const u64 lease = works(REQUEST(GRANT, .ttl = 1000))->lease;
+	u64 token;
 
 	works(PUSH("z", "1"));
-	works(PUSH("y", "2"));
-	atomic = pop("z=1");
-	fake.level = 5;
-	fails(-EPROTONOSUPPORT, POP(.limit = 3));
-	fails(-EPROTONOSUPPORT, RELEASE("z", atomic, .ttl = 1));
-	plain = pop("y=2");
+	token = works(PUT("queue/q/claim/z", "", .lease = lease))->revision;
 	fails(-EBUSY, POP());
-	works(ACK("z", atomic));
-	fake.level = 6;
-	fails(-EBUSY, POP());
-	works(ACK("y", plain));
+	works(EXTEND("z", token));
+	works(ACK("z", token));
 	assert_int_equal(fake.replicas[0].store.live, 0);
 }
-
-static int start_at_level_5(void **state)
-{
-	const int error = harness_start(state);
-
-	fake.level = 5;
-	return error;
-}
-
-#define BOTH(name) TEST(name), { #name " at level 5", name, start_at_level_5, harness_stop, NULL }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		BOTH(test_first_in_first_out),
-		BOTH(test_an_item_comes_again_when_its_claim_ends),
-		BOTH(test_pushing_again_settles_an_unknown_outcome),
-		BOTH(test_a_pop_waits),
-		BOTH(test_each_item_goes_to_one_of_many),
-		BOTH(test_an_unknown_claim_is_given_back),
-		BOTH(test_an_item_that_cannot_be_read_is_given_back),
-		BOTH(test_a_pop_that_loses_goes_on),
-		TEST(test_a_pop_that_has_waited_outlives_a_compaction),
-		BOTH(test_a_place_without_an_item_is_forgotten),
-		BOTH(test_names_and_sizes),
-		BOTH(test_a_pop_costs_the_same_in_a_long_queue),
-		TEST(test_an_old_module_has_the_same_order),
-		BOTH(test_a_pop_is_cancelled_at_any_step),
-		BOTH(test_a_claim_is_extended_and_released),
-		BOTH(test_queues_are_listed),
+		TEST(test_first_in_first_out),
+		TEST(test_an_item_comes_again_when_its_claim_ends),
+		TEST(test_pushing_again_settles_an_unknown_outcome),
+		TEST(test_a_pop_waits),
+		TEST(test_each_item_goes_to_one_of_many),
+		TEST(test_an_unknown_claim_is_given_back),
+		TEST(test_an_item_that_cannot_be_read_is_given_back),
+		TEST(test_a_pop_that_loses_goes_on),
+		TEST(test_a_place_without_an_item_is_forgotten),
+		TEST(test_names_and_sizes),
+		TEST(test_a_pop_costs_the_same_in_a_long_queue),
+		TEST(test_a_pop_is_cancelled_at_any_step),
+		TEST(test_a_claim_is_extended_and_released),
+		TEST(test_queues_are_listed),
 		TEST(test_an_item_takes_two_slots_and_an_empty_queue_none),
 		TEST(test_a_client_that_loses_defers_to_the_winner),
 		TEST(test_delays_and_dead_letters),
-		TEST(test_both_kinds_of_client_share_a_queue),
+		TEST(test_a_claim_with_a_lease_of_its_own_is_settled),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

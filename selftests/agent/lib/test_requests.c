@@ -132,8 +132,6 @@ static void test_nested_transactions(void **state)
 	fails(-ERANGE, REQUEST(TXN, ITEMS(MARK(READABLE, 99))));
 	fails(-EINVAL, REQUEST(TXN, ITEMS(MARK(NEST, 0))));
 	fails(-EINVAL, REQUEST(TXN, ITEMS(MARK(NEST, 1), VALUES_ARE("b", 2), MARK(END, 0))));
-	fake.level = 3;
-	fails(-EPROTONOSUPPORT, REQUEST(TXN, ITEMS(touch)));
 	fake.attr_max = PAXOS_KV_A_TOOK;
 	fails(-EOPNOTSUPP, REQUEST(TXN, ITEMS(touch)));
 }
@@ -232,23 +230,20 @@ static void test_the_limits_of_keys(void **state)
 
 static void test_the_limits_of_values_and_items(void **state)
 {
-	static struct paxos_item items[2000];
+	static struct paxos_item items[PAXOS_KV_ITEMS_MAX + 1];
 	unsigned int i;
 
-	fake.level = 3;
 	works(PUT("a", filler(32700)));
 	assert_int_equal(works(REQUEST(GET, .key = S("a")))->pairs->value.length, 32700);
-	fails(-EMSGSIZE, PUT("a", filler(32768)));
-	fails(-EMSGSIZE, PUT("a", filler(65536)));
+	fails(-EMSGSIZE, PUT("a", filler(PAXOS_KV_VALUE_MAX + 1)));
 	works(REQUEST(PROPOSE, .value = S(filler(32768))));
 	fails(-EMSGSIZE, REQUEST(PROPOSE, .value = S(filler(32769))));
 	for (i = 0; i < MNL_ARRAY_SIZE(items); i++)
 		items[i] = paxos_put(THEN, S("k"), S("v"), 1ULL << 40);
-	fails(-EKEYEXPIRED, REQUEST(TXN, .items = items, .n_items = 512));
-	fails(-E2BIG, REQUEST(TXN, .items = items, .n_items = 513));
-	fails(-E2BIG, REQUEST(TXN, .items = items, .n_items = 2000));
-	fails(-EMSGSIZE, REQUEST(TXN, .items = items, .n_items = 500, .space = S(filler(100))));
-	fails(-EMSGSIZE, REQUEST(TXN, .items = items, .n_items = 500, .space = S(filler(1000))));
+	fails(-EKEYEXPIRED, REQUEST(TXN, .items = items, .n_items = PAXOS_KV_ITEMS_MAX));
+	fails(-E2BIG, REQUEST(TXN, .items = items, .n_items = PAXOS_KV_ITEMS_MAX + 1));
+	fails(-EMSGSIZE, REQUEST(TXN, .items = items, .n_items = 20000, .space = S(filler(100))));
+	fails(-EMSGSIZE, REQUEST(TXN, .items = items, .n_items = 2000, .space = S(filler(1000))));
 }
 
 static void test_nonsense_is_refused(void **state)

@@ -15,21 +15,6 @@ has_lease() {
 # restart I [SETTING...]: as after an edit of dlm.conf
 restart() { end "$1" && fence "$@"; }
 
-below_level_3_nothing_of_this_is_offered() {
-	need_module paxos_kv
-	cluster up 1 --set FeatureLevel=2
-	until_true is 1 level 2
-	fence 1 command=/bin/false
-	arm 1
-	refused 1 'needs feature level 3' on 1 paxosctl maintenance on
-	TTL=20000 restart 1 command=/bin/false
-	has_logged 1 'Lease = 20s cannot replace 9s.*level 3'
-	on 1 paxosctl level 3
-	until_true kernel_has 1 ttl 20000
-	leave 1
-	cluster down
-}
-
 # Only host 1 has a watchdog, and only the others have a FenceCommand.
 three_hosts_are_armed() {
 	hosts 3
@@ -220,7 +205,7 @@ with_a_tie_breaker_either_host_may_die() {
 	leave 1
 }
 
-run_tests below_level_3_nothing_of_this_is_offered three_hosts_are_armed \
+run_tests three_hosts_are_armed \
 	in_maintenance_mode_the_switch_can_be_rebooted it_outlasts_the_daemons \
 	a_host_that_does_not_confirm_is_named nobody_is_fenced_in_maintenance_mode \
 	the_lease_changes_while_hosts_are_armed \

@@ -85,14 +85,13 @@ a_frozen_host_resets_when_it_learns_that_its_lease_has_ended() {
 a_chipset_watchdog_gets_the_time_that_it_needs() {
 	local driver=/sys/bus/platform/drivers/iTCO_wdt device verdict age
 	modprobe -a lpc_ich iTCO_wdt
-	hosts 3 --set FeatureLevel=2
+	hosts 3
 	fence 3
 	arm 3
 	shows 1 '"host":3,[^}]*"lease_ms":15000,"watchdog_ms":6600'
 	leave 3
 
 	# With other proof it is not relied on. Without, the lease grows while the host is armed.
-	until_true on 1 paxosctl level 3
 	fence 3 command=/bin/false
 	arm 3
 	shows 1 '"host":3,[^}]*"lease_ms":9000,"watchdog_ms":0'

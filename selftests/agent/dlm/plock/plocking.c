@@ -568,7 +568,6 @@ static void set_limit(const char *limit)
 	expect(system(command), 0);
 }
 
-/* Needs feature level 3. */
 static void fill_the_store(void)
 {
 	struct op *op;

@@ -27,11 +27,11 @@ __all__ = ["REAL", "SEED", "cleanup", "draw", "equal", "main", "start", "togethe
 REAL = "--consul" in sys.argv
 
 
-def start(count: int = 1, *lines: str, program: Path = SANITIZED, level: int = 5) -> list[Gateway]:
+def start(count: int = 1, *lines: str, program: Path = SANITIZED) -> list[Gateway]:
     """Gateways that stop after the test, and must then exit with status 0."""
     if REAL:
         return [cast(Gateway, cleanup.enter_context(Consul(session_ttl_min="1ms")))] * count
-    gateways = list(cleanup.enter_context(Gateways(count, *lines, program=program, level=level)))
+    gateways = list(cleanup.enter_context(Gateways(count, *lines, program=program)))
     testing.started.extend(gateways)
     return gateways
 

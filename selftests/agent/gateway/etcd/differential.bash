@@ -3,7 +3,7 @@
 #
 # The same random requests go to etcd 3.5 and to three gateways: see differential/.
 
-: "${work:?}" "${all:?}" "${requests:?}" "${level:?}"
+: "${work:?}" "${all:?}" "${requests:?}"
 # shellcheck source=trixie.bash
 . selftests/agent/gateway/etcd/trixie.bash
 
@@ -22,7 +22,7 @@ answers_and_events_match_those_of_etcd() {
 	trap "end_test; rm -rf '$data'" EXIT
 	at=127.0.0.1:20020 until_true ctl get ready
 	"$program" --etcd 127.0.0.1:20020 --gateways "${all//localhost/127.0.0.1}" \
-		--seed "${PAXOS_SEED:-1}" --requests "$requests" --level "$level" \
+		--seed "${PAXOS_SEED:-1}" --requests "$requests" \
 		${PAXOS_KEEP_GOING:+--keep-going} 2>&1 | sed -u 's/^\([^#]\)/# \1/' >&"$report" ||
 		status=$?
 	return $status

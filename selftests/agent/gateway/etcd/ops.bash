@@ -65,7 +65,7 @@ what_is_not_served_names_the_command_to_use() {
 	refused 'paxosctl member move' member update 2 --peer-urls=http://localhost:1
 	refused 'paxosctl member promote' member promote 2
 	post maintenance/downgrade '{"action":"ENABLE","version":"3.4"}' |
-		grep 'paxosctl level.* 501$'
+		grep 'no cluster version.* 501$'
 	post maintenance/alarm '{"action":"ACTIVATE","alarm":"NOSPACE"}' |
 		grep 'paxosctl kv limit.* 501$'
 	post maintenance/alarm '{"action":7}' | grep 'unknown alarm action.* 400$'

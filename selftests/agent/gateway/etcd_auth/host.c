@@ -252,7 +252,7 @@ uint64_t __wrap_store_seen(const struct store *store)
 
 const struct group *__wrap_store_group(struct store *store)
 {
-	static const struct group group = { .level = 5 };
+	static const struct group group;
 
 	return &group;
 }

@@ -764,12 +764,6 @@ void store_forget(struct store *store, struct store_call *call)
 			unlist(i);
 }
 
-size_t store_key_max(const struct store *store)
-{
-	(void)store;
-	return PAXOS_KV_KEY_MAX;
-}
-
 bool store_deaf(const struct store *store)
 {
 	(void)store;

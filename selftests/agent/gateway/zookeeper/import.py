@@ -197,10 +197,10 @@ def ephemeral_nodes_count_as_deleted_and_may_expire_meanwhile():
 
 def what_cannot_be_kept_is_named_before_anything_is_written():
     do(source, [raw.create("/private", acl=ALICE), raw.create("/masked", acl=BOB),
-                raw.create("/long" + "g" * 1100), raw.create("/fine"),
+                raw.create("/long" + "g" * 4300), raw.create("/fine"),
                 raw.create("/kerberos", acl=(*raw.OPEN, Acl(raw.ALL, "sasl", "kafka")))])
     ends(start(*logins("alice:wrong")), 1, "/private: .*not readable", "/masked: .*hides",
-         "/longggg.*1105 bytes; the limit is 950 .*paxosctl level 5", "/kerberos: .*'sasl'",
+         "/longggg.*4305 bytes; the limit is 4280", "/kerberos: .*'sasl'",
          "4 of the nodes cannot")
     ends(start(*logins(SUPER)), 1, "2 of the nodes cannot")
     assert not keys()
@@ -336,18 +336,17 @@ def a_dry_run_writes_nothing():
 
 def a_dry_run_checks_ephemeral_nodes():
     owner = connect(zookeeper)
-    do(owner, [raw.create("/" + "u" * 1100, flags=raw.EPHEMERAL),
+    do(owner, [raw.create("/" + "u" * 4300, flags=raw.EPHEMERAL),
                raw.create("/masked", flags=raw.EPHEMERAL, acl=BOB)])
-    ends(start("--dry-run"), 1, "/uuu.*1101 bytes", "could not create 1 of the ephemeral")
+    ends(start("--dry-run"), 1, "/uuu.*4301 bytes", "could not create 1 of the ephemeral")
     ends(start(), 0, "warning: clients could not create 1 of")
     owner.close()
 
 
-def level_5_takes_long_paths():
+def long_paths_are_imported():
     owner, path = connect(zookeeper), "/" + "l" * 4095
     do(source, [raw.create(path, b"data"), raw.create(f"{path}/child", acl=BOB)])
     do(owner, [raw.create(f"{path}/{'e' * length}", flags=raw.EPHEMERAL) for length in (183, 184)])
-    fault("level 5")
     ends(start("--dry-run", *logins(SUPER)), 1, "4281 bytes; the limit is 4280\n", "create 1 of")
     owner.close()
     ends(start(*logins(SUPER)), 0)
@@ -446,12 +445,6 @@ def mistakes_are_explained():
     assert not keys()
 
 
-def a_low_feature_level_is_explained():
-    work = cleanup.enter_context(Gateways(0, level=3)).work
-    gateways[0].env["PAXOS_FAKE"] = str(work / "1")
-    ends(start(), 1, "feature level 4")
-
-
 def the_loss_of_zookeeper_leaves_the_import_unfinished():
     """This one must be last."""
     process = held_at(1)
@@ -496,7 +489,7 @@ TESTS = (an_export_names_what_zookeeper_refuses_and_notices_writes,
          each_kind_of_write_to_the_source_is_noticed,
          an_interrupted_import_is_not_served_and_can_be_repeated, a_second_import_stops_the_first,
          the_prefix_comes_from_the_configuration, mistakes_are_explained,
-         level_5_takes_long_paths, a_low_feature_level_is_explained,
+         long_paths_are_imported,
          the_loss_of_zookeeper_leaves_the_import_unfinished)
 
 if sys.argv[1:] and sys.argv[1].isdigit():
@@ -516,7 +509,7 @@ with ZooKeeper(*(f"authProvider.{kind}=org.apache.zookeeper.server.auth.{kind}Au
                 do(source, (raw.delete(path) for path in reversed(tree(source))
                             if path not in ("/", "/zookeeper")))
                 gateways = cleanup.enter_context(
-                    Gateways(2, f"SuperDigest = {raw.digest(SUPER)}", level=4))
+                    Gateways(2, f"SuperDigest = {raw.digest(SUPER)}"))
                 test()
         except Exception:
             print("# " + traceback.format_exc()[-4000:].replace("\n", "\n# "))

@@ -25,11 +25,10 @@ LONG_LIVED = 900000
 fault = Gateway.fault
 
 
-def start(count=1, *lines, program=SANITIZED, level=6):
+def start(count=1, *lines, program=SANITIZED):
     """Gateways that stop after the test, and must then exit with status 0."""
     gateways = cleanup.enter_context(Gateways(
-        count, "MinSessionTimeout = 1s", "MaxSessionTimeout = 900s", *lines, program=program,
-        level=level))
+        count, "MinSessionTimeout = 1s", "MaxSessionTimeout = 900s", *lines, program=program))
     started.extend(gateways)
     return gateways
 

@@ -155,19 +155,17 @@ def test_watches_have_a_limit():
     until(lambda: "too many watches" in gateway.log() and mntr(gateway)["zk_watch_count"] == "1")
 
 
-def test_paths_acls_ids_and_multis_have_limits():
-    gateway, = start(level=4)
+def test_paths_acls_and_ids_have_limits():
+    gateway, = start()
     zk = connect(gateway)
-    longest = "/" + "x" * 949
+    longest = "/" + "x" * 4279
     all_ok(zk, [create(longest, flags=CONTAINER), set_acl(longest, OPEN), delete(longest),
                 create(longest[:-10], flags=EPHEMERAL_SEQUENTIAL)])
     many = [Acl(ALL, "ip", f"10.0.{n // 256}.{n % 256}") for n in range(400)]
     equal([error_of(reply) for reply in zk.pipeline([
-        create(longest + "x"), create(longest[:-9], flags=SEQUENTIAL), get_data(longest * 1000),
-        create("/a", acl=many), create("/a", acl=many[:300]),
-        multi(*(create(f"/a{n}", flags=EPHEMERAL) for n in range(17000))), exists("/a0")])],
-        [Error.BAD_ARGUMENTS, Error.BAD_ARGUMENTS, Error.NO_NODE, Error.INVALID_ACL, Error.OK,
-         Error.BAD_ARGUMENTS, Error.NO_NODE])
+        create(longest + "x"), create(longest[:-9], flags=SEQUENTIAL), get_data(longest * 200),
+        create("/a", acl=many), create("/a", acl=many[:300])])],
+        [Error.BAD_ARGUMENTS, Error.BAD_ARGUMENTS, Error.NO_NODE, Error.INVALID_ACL, Error.OK])
     zk.send(*(auth("digest", f"user{n}:secret") for n in range(66)))
     equal([reply.err for reply in rest(zk)], [Error.OK] * 64 + [Error.AUTH_FAILED])
 

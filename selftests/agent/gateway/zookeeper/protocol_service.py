@@ -233,14 +233,6 @@ def logged(text):
     until(lambda: text in Path("log").read_text())
 
 
-def test_below_level_4_it_waits_and_says_why():
-    process = launch(start(0, level=3), SHIPPED, f"Listen = 127.0.0.1:{free_port()}\n")
-    logged("paxosctl level 4")
-    assert "serving" not in Path("log").read_text()
-    process.terminate()
-    equal(process.wait(PATIENCE), 0)
-
-
 def test_the_store_is_shared_with_etcds_clients():
     gateways = start()
     port = free_port()

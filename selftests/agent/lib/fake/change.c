@@ -119,13 +119,8 @@ static int propose(struct request *request, struct kv_writer *writer)
 	error = scope_entry(request, writer, &verdict);
 	if (error)
 		return error;
-	if (reserve >= PAXOS_KV_RESERVE_HALF && fake.level >= 3)
+	if (reserve >= PAXOS_KV_RESERVE_HALF)
 		kv_entry_reserves(writer, reserve == PAXOS_KV_RESERVE_ALL ? KV_RESERVES : 1);
-	if (kv_entry_level(writer->bytes, writer->len) > fake.level)
-		return refuse(request, -EPROTONOSUPPORT,
-			      "%2$s feature level %1$d: once all hosts have this build, run: paxosctl level %1$d",
-			      writer->version, writer->version == 5 && writer->long_keys ?
-			      "a key has at most 1024 bytes below" : "this needs");
 	if (!member_leader(request->port->member))
 		return propose_without_quorum(request, writer);
 	if (kv_entry_inherits(&replica->store, kv_start(&replica->store), writer->bytes,
@@ -158,27 +153,23 @@ static const char *size_limit(const struct kv_writer *writer)
 {
 	if (writer->large)
 		return "a value has at most 1572864 bytes, and a transaction 1638400";
-	return fake_large() ? "a transaction has at most 32768 bytes below feature level 4" :
-			      "a transaction has at most 32768 bytes";
+	return "a transaction has at most 32768 bytes";
 }
 
 static const char *count_limit(const struct kv_writer *writer)
 {
 	if (writer->large || writer->nests > KV_NESTS_MAX)
 		return "a section has at most 32767 items and 256 nested transactions";
-	return fake_large() ? "a section has at most 512 items below feature level 4" :
-			      "a section has at most 512 items";
+	return "a section has at most 512 items";
 }
 
 static int item_refuse(struct request *request, const struct kv_writer *writer)
 {
 	if (!writer->err)
 		return 0;
-	if (writer->err != -EINVAL && writer->large && writer->nests <= KV_NESTS_MAX &&
-	    number(request->attrs[PAXOS_KV_A_BULK]))
-		return refuse(request, writer->err, writer->bulk ?
-			      "a value has at most 1572864 bytes, a transaction 8388608, and a section 262143 items" :
-			      "a transaction has at most 1638400 bytes and 32767 items below feature level 5: see paxosctl level");
+	if (writer->err != -EINVAL && writer->bulk && writer->nests <= KV_NESTS_MAX)
+		return refuse(request, writer->err,
+			      "a value has at most 1572864 bytes, a transaction 8388608, and a section 262143 items");
 	return refuse(request, writer->err, "%s",
 		      writer->err == -EMSGSIZE ? size_limit(writer) :
 		      writer->err == -E2BIG ? count_limit(writer) :
@@ -235,8 +226,8 @@ int change_txn(struct request *request)
 {
 	struct kv_writer writer = {
 		.bytes = entry,
-		.large = fake.level >= 4 && fake_large(),
-		.bulk = fake.level >= 5 && number(request->attrs[PAXOS_KV_A_BULK]),
+		.large = fake_large(),
+		.bulk = number(request->attrs[PAXOS_KV_A_BULK]),
 		.long_keys = number(request->attrs[PAXOS_KV_A_LONG]),
 	};
 	const struct nlattr *attr;
@@ -287,7 +278,7 @@ int change_numbers(struct request *request)
 			      fake.ram >> 20, (u64)store_ram_highest(fake.ram >> 20) >> 20);
 	if (number(request->attrs[PAXOS_KV_A_INITIAL]))
 		how = KV_LIMIT_INITIAL;
-	else if (type == KV_LIMIT && number(attr) == KV_LIMIT_DEFAULT && fake.level >= 5)
+	else if (type == KV_LIMIT && number(attr) == KV_LIMIT_DEFAULT)
 		how = KV_LIMIT_MEANT;
 	if (how == KV_LIMIT_INITIAL && member_store(request)->limit_said)
 		return refuse(request, -EEXIST,
@@ -297,7 +288,7 @@ int change_numbers(struct request *request)
 	if (chosen && !(number(chosen) & KV_LEASE_CHOSEN))
 		return refuse(request, -EINVAL,
 			      "ids below 2^63 are reserved for slots");
-	if (type == KV_COMPACT && fake.level >= 2)
+	if (type == KV_COMPACT)
 		type = KV_COMPACT_BELOW;
 	kv_entry_numbers(&writer, type, number(attr), number(chosen) ?: how);
 	return propose(request, &writer);

@@ -125,7 +125,6 @@ struct request {
  * @members: 1 to this
  * @restores: each changes the cluster id
  * @groups: 1 to this exist
- * @level: their feature level
  * @attr_max: the last attribute that paxos_kv knows; a lower one makes an old module
  * @ram: of each host, in bytes
  * @log_family, @kv_family: their numbers; 0: that module is not loaded
@@ -135,7 +134,7 @@ struct request {
  * Only member_become() changes @states, @leader (0: none) and @ballot.
  */
 struct fake {
-	unsigned int members, groups, level, attr_max, restores;
+	unsigned int members, groups, attr_max, restores;
 	u16 log_family, kv_family;
 	u64 ram, now, overruns, ballot;
 	u8 leader, states[PAXOS_NL_MEMBERS_MAX + 1];

@@ -163,7 +163,7 @@ int faults_order(u8 member, const char *order)
 		member_become(member, state);
 		return host->hits;
 	}
-	if (!strcmp(order, "count") || sscanf(order, "level %u", &fake.level) == 1)
+	if (!strcmp(order, "count"))
 		return host->hits;
 	if (!strcmp(order, "release")) {
 		unpark(member);

@@ -26,7 +26,6 @@ void fake_start(u64 now)
 	fake = (struct fake){
 		.members = 3,
 		.groups = 1,
-		.level = KV_VERSION,
 		.attr_max = PAXOS_KV_A_MAX,
 		.ram = 16ULL << 30,
 		.log_family = 32,
@@ -108,7 +107,7 @@ static void propose(struct replica *replica, enum kv_type type, u64 number)
 
 static void compact(struct replica *replica, u64 revision)
 {
-	propose(replica, fake.level >= 2 ? KV_COMPACT_BELOW : KV_COMPACT, revision);
+	propose(replica, KV_COMPACT_BELOW, revision);
 }
 
 bool replica_make_room(struct replica *replica, u64 need)

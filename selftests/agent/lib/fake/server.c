@@ -15,7 +15,7 @@
 #include <sys/un.h>
 #include "fake.h"
 
-#define USAGE "usage: paxos-fake [--members N] [--groups N] [--level N] DIRECTORY"
+#define USAGE "usage: paxos-fake [--members N] [--groups N] DIRECTORY"
 
 #define MESSAGE_MAX	(40 << 20)
 #define ORDER		"fault "
@@ -195,7 +195,6 @@ int main(int argc, char **argv)
 	static const struct option options[] = {
 		{ "members", required_argument, NULL, 'm' },
 		{ "groups", required_argument, NULL, 'g' },
-		{ "level", required_argument, NULL, 'l' },
 		{ NULL, 0, NULL, 0 },
 	};
 	struct epoll_event events[64];
@@ -208,8 +207,6 @@ int main(int argc, char **argv)
 			fake.members = argument(PAXOS_NL_MEMBERS_MAX);
 		else if (option == 'g')
 			fake.groups = argument(FAKE_GROUPS);
-		else if (option == 'l')
-			fake.level = argument(KV_VERSION);
 		else
 			errx(64, USAGE);
 	}

@@ -26,7 +26,7 @@ void netlink_close(struct netlink *netlink)
 
 int group_read(struct group *group, struct netlink *netlink, char *error, size_t size)
 {
-	*group = (struct group){ .number = 1, .self = 1, .leader = 1, .level = fake.level };
+	*group = (struct group){ .number = 1, .self = 1, .leader = 1 };
 	group->addresses[1].any.sa_family = AF_INET;
 	memcpy(&group->cluster, &fake.restores, sizeof(fake.restores));
 	return 0;

@@ -39,7 +39,7 @@ var differences = []*difference{
 	}},
 	{"put of a key over the limit", codes.InvalidArgument, func(request message) bool {
 		r, ok := request.(*pb.PutRequest)
-		return ok && (len(r.Key) > 4352 || *level < 5 && len(r.Key) > 1024)
+		return ok && len(r.Key) > 4352
 	}},
 	{"negative lease id", codes.InvalidArgument, func(request message) bool {
 		r, ok := request.(*pb.LeaseGrantRequest)
@@ -89,13 +89,11 @@ func writesTwice(txn *pb.TxnRequest) bool {
 }
 
 // otherFault is a known difference, too: if a put's lease is missing and something else is wrong,
-// we may name the other fault. From level 4 on, a transaction names the same one as etcd.
+// we may name the other fault. A transaction names the same one as etcd.
 func otherFault(request message, theirs, ours error) bool {
 	_, put := request.(*pb.PutRequest)
-	_, txn := request.(*pb.TxnRequest)
-	return (put || txn && *level < 4) && status.Code(theirs) == codes.NotFound &&
-		(status.Convert(ours).Message() == "etcdserver: key not found" ||
-			txn && status.Code(ours) == codes.OutOfRange)
+	return put && status.Code(theirs) == codes.NotFound &&
+		status.Convert(ours).Message() == "etcdserver: key not found"
 }
 
 func differenceOf(request message) *difference {

@@ -25,7 +25,6 @@ var (
 	gateways    = flag.String("gateways", "", "the gateways' `addresses`, with commas")
 	seed        = flag.Int64("seed", 1, "selects the requests")
 	requests    = flag.Int("requests", 10000, "how many to send, at least")
-	level       = flag.Int("level", 5, "the group's feature level")
 	keepGoing   = flag.Bool("keep-going", false, "show each kind of mismatch once, and go on")
 )
 

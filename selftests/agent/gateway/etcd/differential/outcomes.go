@@ -106,9 +106,7 @@ func reportOutcomes() (missing []string) {
 	for _, outcome := range slices.Sorted(maps.Keys(outcomes)) {
 		fmt.Printf("%8d %s\n", outcomes[outcome], outcome)
 	}
-	if largeValues() {
-		missing = []string{"watch: fragment", "Put: " + invalid + "request is too large"}
-	}
+	missing = []string{"watch: fragment", "Put: " + invalid + "request is too large"}
 	for kind, list := range expected {
 		for _, outcome := range list {
 			missing = append(missing, kind+": "+outcome)

@@ -15,8 +15,6 @@ const longTTL = 100000 // seconds: longer than any run
 
 var open = []byte{0} // as a range end: all keys from the first one on
 
-func largeValues() bool { return *level >= 4 }
-
 func (g *generator) chance(percent float64) bool { return g.Float64()*100 < percent }
 
 func pick[T any](g *generator, choices ...T) T { return choices[g.Intn(len(choices))] }
@@ -68,7 +66,7 @@ func (g *generator) keyRange(percent float64) (key, end []byte) {
 
 func (g *generator) value() []byte {
 	switch {
-	case largeValues() && g.chance(0.1):
+	case g.chance(0.1):
 		return g.padded(30000 + g.Intn(100000))
 	case g.chance(3):
 		return g.padded(1 + g.Intn(1000))

@@ -113,7 +113,7 @@ func (g *generator) run() {
 			}
 			g.send(g.request())
 		}
-		if largeValues() && round%50 == 0 {
+		if round%50 == 0 {
 			g.sendLargeValues()
 		}
 		g.endRound()
