@@ -585,7 +585,6 @@ void config_take(struct config *running, const struct config *config)
 	running->transfer_rate = config->transfer_rate;
 	running->snapshot_after = config->snapshot_after;
 	running->snapshots_kept = config->snapshots_kept;
-	running->feature_level = config->feature_level;
 	running->dscp = config->dscp;
 	running->n_grants = config->n_grants;
 	memcpy(running->grants, config->grants, sizeof(running->grants));

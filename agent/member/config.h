@@ -96,7 +96,6 @@ struct config_member {
  * @snapshot_after: SnapshotAfter, in bytes
  * @snapshots_kept: SnapshotsKept
  * @retired: RetiredSubsystems; unused entries are ""
- * @feature_level: FeatureLevel
  * @roaming: Roaming, enum paxos_nl_roaming
  * @dscp: DSCP, from 0 to 63
  * @auto_replace: AutoReplace: a member that cannot trust its state returns by itself
@@ -136,7 +135,6 @@ struct config {
 	uint64_t snapshot_after;
 	uint32_t snapshots_kept;
 	char retired[CONFIG_RETIRED_MAX][PAXOS_NL_NAME_MAX + 1];
-	uint8_t feature_level;
 	bool auto_replace;
 	uint8_t roaming;
 	bool realtime;

@@ -206,14 +206,13 @@ bool config_retires(const struct config *config, const char *name)
 	return false;
 }
 
+/* The level rises by itself. The key is still in the files that older releases have written. */
 static int set_feature_level(struct parser *parser, const char *value)
 {
 	uint64_t number;
 
-	if (!config_number(value, UINT8_MAX, &number))
-		return -1;
-	parser->config->feature_level = number;
-	return 0;
+	(void)parser;
+	return config_number(value, UINT8_MAX, &number) ? 0 : -1;
 }
 
 static int set_member_id(struct parser *parser, const char *value)

@@ -27,7 +27,7 @@
 
 enum relay_command {
 	RELAY_MEMBER = 1,	/* @member gets @role, and perhaps an address */
-	RELAY_LEVEL,		/* the group agrees on @level */
+	RELAY_LEVEL,		/* the group agrees on @level; only 1.6 sends this */
 	RELAY_TRANSFER,		/* @member takes the lead */
 	RELAY_RENEW,		/* like RELAY_MEMBER, with a new generation */
 	/*

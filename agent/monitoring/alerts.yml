@@ -374,7 +374,7 @@ groups:
           severity: warning
         annotations:
           summary: The group is running out of member ids
-          description: Raise the feature level to 5, or remove members.
+          description: Remove members.
 
       - alert: PaxosCritical
         expr: paxos_warning == 2

@@ -162,7 +162,7 @@ const struct command commands[] = {
 		.most = 2,
 		.summary = "Set the value of a key; print the revision",
 		.about = "Without VALUE, or with -, the value is read from standard input. It may have\n"
-			 "1.5 MiB, or about 32 KiB below feature level 4.",
+			 "1.5 MiB.",
 		.options = kv_put_options,
 		.run = run_kv_put,
 	},
@@ -173,7 +173,7 @@ const struct command commands[] = {
 		.most = 1,
 		.summary = "Delete a key, or all keys with a prefix or in a range",
 		.about = "Keys that a lock, election, queue, service, volume, gateway or the DLM uses are\n"
-			 "kept, unless --reserved is given. --to needs feature level 2.",
+			 "kept, unless --reserved is given.",
 		.options = kv_del_options,
 		.run = run_kv_del,
 	},
@@ -209,7 +209,7 @@ const struct command commands[] = {
 		.most = 2,
 		.summary = "Grant, keep, revoke or list leases",
 		.about = "grant TTL, keep ID, revoke ID, or list. A lease that is not renewed (keep)\n"
-			 "within its TTL expires, and its keys are deleted. --id needs feature level 2.",
+			 "within its TTL expires, and its keys are deleted.",
 		.options = kv_lease_options,
 		.run = run_kv_lease,
 	},
@@ -411,9 +411,8 @@ const struct command commands[] = {
 		.summary = "Add a host to the group, as a learner",
 		.about = "Run this and the other commands that change members on any member's host. Run\n"
 			 "paxosd join on the new host, before or after this: it catches up once both are\n"
-			 "done. Then member promote makes it a voter. The id of a former member needs\n"
-			 "feature level 5; its host votes once it has caught up, unless its Role is\n"
-			 "learner.",
+			 "done. Then member promote makes it a voter. Under the id of a former member, a\n"
+			 "host votes once it has caught up, unless its Role is learner.",
 		.options = member_options,
 		.run = run_member_add,
 	},
@@ -469,7 +468,7 @@ const struct command commands[] = {
 		.about = "Adds NEW, waits until it has caught up, lets it vote if OLD did, removes OLD.\n"
 			 "If both have the same ADDRESS and OLD is down, it is removed first. If this was\n"
 			 "interrupted, run it again, and it continues. For a dead host, paxosd setup on\n"
-			 "the new one is enough (from feature level 5).",
+			 "the new one is enough.",
 		.options = member_wait_options,
 		.run = run_member_replace,
 	},
@@ -504,13 +503,9 @@ const struct command commands[] = {
 	},
 	{
 		.name = "level",
-		.operands = "[LEVEL]",
-		.most = 1,
-		.summary = "Show the members' builds, or raise the feature level",
-		.about = "Old and new builds work together. New features are used only after the group has\n"
-			 "agreed on a feature LEVEL that all members support. After upgrading all hosts,\n"
-			 "run this with that level on any of them. This cannot be undone: older builds can\n"
-			 "no longer take part.",
+		.summary = "Show the members' builds",
+		.about = "Also shows the feature level that each build knows, and that of the group. The\n"
+			 "group's level rises by itself once all members know a higher one.",
 		.options = level_options,
 		.run = run_level,
 	},

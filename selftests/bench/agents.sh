@@ -23,7 +23,7 @@ at_highest_level() {
 }
 
 # Each agent has its directory in /mnt/HOST. The first leads. $encryption (yes) is the
-# setting, and $network (10.9.0) begins the members' addresses. As after paxosd init, the
+# setting, and $network (10.9.0) begins the members' addresses. The
 # group is at the highest feature level.
 agents_start() {
 	local i j
@@ -36,7 +36,6 @@ agents_start() {
 				Cluster = 7468652062656e63682773206f776e00
 				Key = dGhlIGJlbmNoJ3Mga2V5AA==
 				Encryption = ${encryption:-yes}
-				FeatureLevel = 255
 				Self = $i
 				StateDirectory = /mnt/$i/state
 			END

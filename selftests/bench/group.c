@@ -188,35 +188,6 @@ void group_memory_all(int members, bool encrypted)
 	nanosleep(&(struct timespec){ .tv_sec = 1 }, NULL);
 }
 
-void group_level(uint8_t level, int members)
-{
-	struct group *group = group_open(1, BENCH_GROUP);
-	struct nlmsghdr *message;
-	struct nlattr *nest;
-	uint8_t buffer[256];
-	uint32_t seq;
-	int id, ret;
-
-	for (id = 2; id <= members; id++) {
-		message = request(group, buffer, PAXOS_CMD_PEER_SET, NLM_F_ACK);
-		nest = mnl_attr_nest_start(message, PAXOS_A_MEMBER);
-		mnl_attr_put_u8(message, PAXOS_A_MEMBER_ID, id);
-		mnl_attr_put_u32(message, PAXOS_A_MEMBER_AGENT_HEARD, 0);
-		mnl_attr_put_u8(message, PAXOS_A_MEMBER_LEVEL, level);
-		mnl_attr_nest_end(message, nest);
-		ret = command(group, message);
-		if (ret)
-			fail("what member %d knows: %s", id, strerror(-ret));
-	}
-	message = request(group, buffer, PAXOS_CMD_RECONFIGURE, 0);
-	mnl_attr_put_u32(message, PAXOS_A_TIMEOUT, TIMEOUT_MS);
-	mnl_attr_put_u8(message, PAXOS_A_LEVEL, level);
-	ret = genl_call(group->genl, message, on_answer, &seq);
-	if (ret)
-		fail("level %u: %s", level, strerror(-ret));
-	group_close(group);
-}
-
 void group_delete_all(int members)
 {
 	int id;

@@ -16,8 +16,6 @@ void group_delete(int self);
 /* All members in memory, and the first leads. */
 void group_memory_all(int members, bool encrypted);
 void group_delete_all(int members);
-/* The members agree on a feature level; there are no agents to say who knows it. */
-void group_level(uint8_t level, int members);
 
 /* A proposal goes out; its answer comes by itself. */
 void group_propose(struct group *group, const void *value, uint32_t size,

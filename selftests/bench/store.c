@@ -323,10 +323,8 @@ static void begin(const struct run *run)
 	struct genl *genl;
 	int id;
 
-	if (!run->running) {
+	if (!run->running)
 		group_memory_all(BENCH_MEMBERS, run->encrypted);
-		group_level(2, BENCH_MEMBERS);
-	}
 	for (id = 1; id <= BENCH_MEMBERS; id++) {
 		genl = genl_open(id, PAXOS_KV_GENL_NAME);
 		call(genl, request(genl, buffer, PAXOS_KV_CMD_INFO, 0));

@@ -33,12 +33,10 @@ start_host() {
 	until_true holds 1 greeting hello
 }
 
-# Without FeatureLevel, only the backup can bring the level back.
 start_over() {
 	power_off 1
 	shell 1 "! mountpoint -q $STATE || umount $STATE; rm -rf $STATE"
-	sed -i -e "s/^Cluster = .*/Cluster = $(paxosctl gencluster)/" \
-		-e '/^FeatureLevel/d' "$(conf_of 1)"
+	sed -i "s/^Cluster = .*/Cluster = $(paxosctl gencluster)/" "$(conf_of 1)"
 }
 
 # watch_is_refused REVISION
@@ -150,7 +148,6 @@ no_number_repeats_though_a_backup_is_restored_twice() {
 }
 
 the_feature_level_is_restored_but_no_history() {
-	not grep ^FeatureLevel "$(conf_of 1)"
 	is 1 level "$(<"$work/level")"
 	refused 1 compacted kv get counter -r "$(head -n 1 "$work/numbers")"
 }

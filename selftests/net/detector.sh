@@ -42,8 +42,7 @@ kernel_answers() { [ "$(member "$1" "$2" heard_ms)" -lt 1000 ]; }
 kernel_is_silent() { not kernel_answers "$1" "$2"; }
 
 three_agents_and_no_leader() {
-	# Nobody leads, so nobody raises the level.
-	cluster up 3 --set Election=no --set FeatureLevel=0
+	cluster up 3 --no-leader
 	until_true all_trust
 	until_true kernel_answers 1 3
 	is 1 leader null

@@ -50,7 +50,6 @@ init_makes_a_log_once() {
 
 join_makes_a_log_once() {
 	config guest
-	sed -i '/^Self/a FeatureLevel = 255' "$work/guest.conf"
 	logged paxosd join "$work/guest.conf" 2>"$work/said"
 	grep 'no generation yet .* id 2 must never have voted' "$work/said" >&2
 	[ -e "$work/state-guest/joined" ]

@@ -143,7 +143,7 @@ is_fine() { quietly_on "$1" paxosctl status --check >&2; }
 
 # new_cluster N [SCRIPT]: on hosts 1 to N; sed edits the file with SCRIPT first.
 new_cluster() {
-	local i level
+	local i
 	shell 1 "paxosd init $CONF $(seq -s ' ' -f 10.77.0.%g "$1")"
 	[ $# -eq 1 ] || sed -i "$2" "$(conf_of 1)"
 	for ((i = 2; i <= $1; i++)); do
@@ -153,8 +153,7 @@ new_cluster() {
 	for ((i = 1; i <= $1; i++)); do
 		shell "$i" 'systemctl start paxosd@one'
 	done
-	level=$(sed -n 's/^FeatureLevel = //p' "$(conf_of 1)")
-	until_true is 1 level "${level:-0}"
+	until_true is_not 1 level 0
 	until_true decides 1
 }
 

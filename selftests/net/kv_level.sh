@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Leases whose ids were chosen, ranges, and a watch from the compacted revision on.
+# The store does not wait for a feature level.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
@@ -14,8 +15,7 @@ caught_up() { kv "$1" get c >/dev/null; }
 SEVEN=9223372036854775815	# 2^63 + 7
 
 all_of_it_works_at_level_0() {
-	cluster up 3 --set FeatureLevel=0
-	lead 1
+	stay_at_level_0 4
 	modprobe paxos_kv
 	for key in a b c d; do
 		kv 1 put "$key" 1

@@ -252,6 +252,22 @@ lead() {
 }
 campaign() { quietly_on "$1" paxosctl campaign --wait -t 2s -g 1; }
 
+# stay_at_level_0 N [OPTION...]: a cluster whose last host dies before host 1 leads. The log
+# has no configuration while that host is a member and stays down.
+stay_at_level_0() {
+	cluster up "$@" --no-leader
+	cluster kill "$1"
+	until_true is_unheard "$1"
+	lead 1
+}
+# For longer than a heartbeat may be late, as host 1 says.
+is_unheard() {
+	local json
+	json=$(quietly_on 1 paxosctl -j member list) &&
+		[[ $json =~ \"member\":$1,[^}]*\"agent_heard_ms\":([0-9]+|null) ]] &&
+		[[ ${BASH_REMATCH[1]} == null || ${BASH_REMATCH[1]} -gt 3000 ]]
+}
+
 # start_joined I: start a host whose `paxosd join` got no answer, and wait until the group has
 # told it that its id is unused. If it is added before that, it gets a generation instead: that
 # is one more epoch, and replaces the group in its kernel.

@@ -209,11 +209,9 @@ all_come_back_in_their_epoch() {
 a_replacement_that_began_with_the_removal_goes_on() {
 	cluster down
 	# A feature level would put the first members into the log.
-	cluster up 3 --set FeatureLevel=0
-	lead 1
+	stay_at_level_0 3
 	cluster grow
 	until_true on 1 paxosctl member remove 3
-	until_true refused 1 'was a member before' on 1 paxosctl member add 3 10.77.0.3:7400
 	until_true on 1 paxosctl member add 4 10.77.0.4:7400
 	until_true is_even 1 4
 	refused 1 'If it did, run paxosctl member promote 4' \

@@ -15,8 +15,8 @@ start_with() {
 
 a_wrong_key_is_mended_by_a_restart() {
 	local key
-	# Host 1 stays the leader. A feature level would put the members into the log.
-	cluster up 3 --set Election=no --set FeatureLevel=0
+	# Host 1 stays the leader.
+	cluster up 3 --set Election=no
 	lead 1
 	key=$(sed -n 's/^Key = //p' "$PAXOS_RUN/3.conf")
 	cluster kill 3
@@ -39,6 +39,9 @@ another_memory_is_given_by_a_restart() {
 # Hosts whose files differ would count other quorums, and those need not meet.
 a_file_gives_nobody_a_vote() {
 	local file=$PAXOS_RUN/3.conf
+	cluster down
+	# A feature level would put the members into the log.
+	cluster up 3 --no-leader --set Memory=128M
 	cluster kill --agent 3
 	cp "$file" "$work/right"
 	printf '%s\n' '' '[Member]' 'Id = 4' 'Address = 10.77.0.4:7400' >>"$file"
@@ -47,6 +50,7 @@ a_file_gives_nobody_a_vote() {
 	refused 3 'group 1 began with the voters 1 2 3,' on 3 timeout 30 paxosd "$file"
 	cp "$work/right" "$file"
 	cluster start 3
+	lead 1
 	until_true is 3 leader 1
 }
 

@@ -85,7 +85,7 @@ the_configuration_of_64_members_passes_the_smallest_IPv6_link() {
 	local i
 	cluster down
 	# A feature level would put the first two members into the log.
-	cluster up 2 -6 --set FeatureLevel=0
+	cluster up 2 -6 --no-leader
 	cluster kill 1 2
 	links_take 1280 1 2
 	for i in {3..63}; do

@@ -9,8 +9,8 @@
 recover() { on "$1" paxosctl recover -c "$PAXOS_RUN/$1.conf" "${@:2}"; }
 
 five_hosts_decide_and_three_are_lost() {
-	# The tests choose the leader. From level 5 on, an id may be used again.
-	cluster up 5 --set Election=no --set FeatureLevel=4
+	# The tests choose the leader.
+	cluster up 5 --set Election=no
 	lead 1
 	on 3 burst -n "$(scaled 200 20)" -o 8 -t 60000 -r 60000 before \
 		>"$work/acks"
@@ -137,11 +137,9 @@ the_other_survivor_comes_back_as_a_fresh_host() {
 	local new
 	new=$(<"$work/cluster")
 	cluster kill 3
-	# Its log, its id: neither is taken.
+	# Its log is not taken.
 	sed -i "s/^Cluster = .*/Cluster = $new/" "$PAXOS_RUN/3.conf"
 	refused 3 'belongs to member 3' on 3 paxosd "$PAXOS_RUN/3.conf"
-	refused 1 'was a member before' \
-		on 2 paxosctl member add 3 10.77.0.3:7400
 	sed -i -e 's/^Self = .*/Self = 6/' -e 's/^Id = 3$/Id = 6/' \
 		-e "s|^StateDirectory = .*|StateDirectory = $PAXOS_RUN/state-6|" \
 		"$PAXOS_RUN/3.conf"

@@ -18,17 +18,16 @@ led_by() {
 }
 
 every_command_works_on_a_follower() {
-	# The tests choose the leader and raise the level.
-	cluster up 3 --set FeatureLevel=0 --set Election=no
+	# The tests choose the leader.
+	cluster up 3 --set Election=no
 	led_by 1 2 3
-	until_true ask 2 level 1
 	is 2 epoch 2
 	ask 3 member add 9 10.77.0.1:7500
 	ask 2 member move 9 10.77.0.1:7600
 	on 2 paxosctl member list | grep 10.77.0.1:7600
 	ask 3 -j member remove 9 | grep '"outcome":"chosen".*"epoch":5'
 	ask 2 member remove 9 | grep 'already removed'
-	refused 1 'was a member before' ask 2 member add 9 10.77.0.1:7500
+	refused 1 'member 3 has that address' ask 2 member add 9 10.77.0.3:7400
 	ask 3 member demote 3
 	ask 3 member add 2 10.77.0.2:7400 | grep 'already exists, as a voter'
 	ask 3 member promote 3

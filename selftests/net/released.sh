@@ -36,7 +36,7 @@ they_go_on_together() {
 	cluster heal
 	lead 1
 	until_true is_even 1 2 4
-	same group/log answer_log 2
+	same group/log answer_log 2 --to 46
 	same group/store answer_store 2
 	on 4 paxosctl propose 'and one more'
 	same_logs 1 2 4
@@ -73,7 +73,7 @@ a_trimmed_log_goes_on_from_its_snapshot() {
 	[ "$(state 1 log_first)" -gt 1 ]
 	lead 1
 	same trimmed/store answer_store 1
-	same trimmed/log answer_log 1 --from 603
+	same trimmed/log answer_log 1 --from 603 --to 604
 	on 1 paxosctl propose 'and one more'
 }
 

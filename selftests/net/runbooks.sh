@@ -27,7 +27,7 @@ type_in() {
 	fi
 	if [[ $2 =~ \#\ exits\ ([0-9]+) ]]; then
 		expected=${BASH_REMATCH[1]}
-	elif [[ $2 =~ ^paxosctl\ (member|level|health|kv) ]]; then
+	elif [[ $2 =~ ^paxosctl\ (member|health|kv) ]]; then
 		until_true decides "$1"
 	fi
 	shell "$1" "$2" </dev/null || code=$?
@@ -170,16 +170,6 @@ the_store_is_rescued_without_a_state_directory() {
 	ends_well 1 2 3
 }
 
-# An upgraded cluster: its files have no FeatureLevel.
-the_feature_level_is_raised() {
-	wipe 1 2 3
-	three_hosts '/^FeatureLevel/d'
-	until_true refused 0 'all members know' quietly_on 3 paxosctl level
-	runbook 'Feature levels' 1
-	until_true is_not 1 level 0
-	ends_well 1 2 3
-}
-
 a_host_joins() {
 	runbook 'A host joins' 1
 	until_true is 4 voters 3
@@ -224,7 +214,6 @@ run_tests \
 	one_survivor_goes_on \
 	a_host_joins_the_recovered_cluster \
 	the_store_is_rescued_without_a_state_directory \
-	the_feature_level_is_raised \
 	a_host_leaves \
 	a_host_joins \
 	every_block_is_run_here_or_by_a_named_test

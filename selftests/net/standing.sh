@@ -14,7 +14,7 @@ NEEDING_A_QUORUM=(
 	'queue push -t 100ms q x' 'queue pop -t 100ms q' 'queue len -t 100ms q'
 	'service list -t 100ms s' 'fence -t 100ms'
 	'member add -t 100ms 9 10.77.0.9:7400' 'member remove -t 100ms 2'
-	'level -t 100ms 1' 'transfer -t 100ms --to 2' 'campaign --wait -t 100ms'
+	'transfer -t 100ms --to 2' 'campaign --wait -t 100ms'
 )
 
 # all_say I STATUS PATTERN COMMAND...

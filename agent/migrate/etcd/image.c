@@ -43,7 +43,6 @@ static void add_keys(struct kv_store *store, struct api_key_value **pairs, size_
 
 		memcpy(key + skip, from->key.at, from->key.length);
 		pair.key_len = skip + from->key.length;
-		/* This gives the group feature level 5. */
 		store->extended |= pair.key_len > KV_KEY_MAX;
 		pair.value = from->value.at;
 		pair.value_len = from->value.length;
@@ -91,7 +90,7 @@ void image_write(int fd, const struct view *source, struct api_key_value **pairs
 	kv_store_init(&store, allocate, free);
 	store.applied = source->revision;
 	store.limit = limit;
-	/* This gives the group feature level 4: etcd's clients expect large values. */
+	/* etcd's clients expect large values. */
 	store.large = true;
 	for (i = 0; i < source->n_leases; i++)
 		kv_lease_add(&store, space_lease(source->leases[i].id),

@@ -62,10 +62,7 @@ static int ask_here(const struct asking *asking,
 				   NULL);
 	}
 	message = begin(asking, PAXOS_CMD_RECONFIGURE);
-	if (request->command == RELAY_LEVEL)
-		nla_put_u8(message, PAXOS_A_LEVEL, request->level);
-	else
-		put_member(message, request);
+	put_member(message, request);
 	result = kernel_call(asking->kernel, message, REPLY_ONE, take_outcome, change);
 	if (!result || request->command != RELAY_MEMBER || !request->exclusive ||
 	    kernel_failure(asking->kernel)->error != EINVAL)

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <errno.h>
 #include <inttypes.h>
 #include "leader.h"
 #include "level.h"
@@ -49,7 +48,6 @@ static void show_json(const struct group_view *view)
 static void show(const struct group_view *view)
 {
 	struct table table = { .columns = 3, .right = 0x5 };
-	const struct maybe all = known_to_all(view);
 	unsigned int i;
 
 	print("group %u: feature level %" PRIu64 "\n", view->id,
@@ -63,11 +61,6 @@ static void show(const struct group_view *view)
 		table_maybe(&table, view->members[i].level);
 	}
 	table_print(&table, "  ");
-	if (all.known && all.value > view->level.value)
-		print("all members know level %" PRIu64
-		      ": run paxosctl level %" PRIu64
-		      " to enable it. No host can go back to an older build after that\n",
-		      all.value, all.value);
 }
 
 static int look(const struct asking *asking)
@@ -77,9 +70,6 @@ static int look(const struct asking *asking)
 	if (view_get(asking->kernel, asking->group, &view))
 		return view_complain(asking->arguments, asking->kernel,
 				     asking->group);
-	if (!view.level.known)
-		return wrong(asking->arguments,
-			     "the kernel module is older than 1.2, and does not support feature levels");
 	if (print_json)
 		show_json(&view);
 	else
@@ -87,64 +77,13 @@ static int look(const struct asking *asking)
 	return EXIT_FINE;
 }
 
-static void report(const struct asking *asking, uint64_t level,
-		   const struct change *change)
-{
-	char text[DURATION_SIZE];
-
-	if (print_json) {
-		json_object(NULL);
-		json_number("group", asking->group);
-		json_number("level", level);
-		change_json(change);
-		json_end();
-	} else if (change->epoch.known) {
-		print("feature level %" PRIu64 ": epoch %" PRIu64 ", slot %" PRIu64
-		      ", %s\n", level, change->epoch.value, change->slot.value,
-		      print_duration(text, change->elapsed.value));
-	} else if (change->outcome == PAXOS_NL_OUTCOME_CHOSEN) {
-		print("the group is already at level %" PRIu64 "\n",
-		      level);
-	}
-}
-
-/* Have the group agree on @level. A script may do that twice. */
-static int agree(const struct asking *asking, uint64_t level)
-{
-	struct change change = { .outcome = PAXOS_NL_OUTCOME_CHOSEN };
-	const struct relay_request request = {
-		.command = RELAY_LEVEL,
-		.level = level,
-	};
-
-	if (leader_ask(asking, request, &change)) {
-		if (kernel_failure(asking->kernel)->error != EALREADY)
-			return change_refused(asking);
-		report(asking, level, &change);
-		return EXIT_FINE;
-	}
-	if (change.epoch.known)
-		change_settle(asking, change.epoch.value);
-	if (change.epoch.known || print_json)
-		report(asking, level, &change);
-	return change.epoch.known ? EXIT_FINE :
-				    change_missed(asking, &change);
-}
-
 int run_level(const struct arguments *arguments)
 {
 	struct asking asking = { 0 };
 	int result = EXIT_ERROR;
-	uint64_t level = 0;
 
-	if (arguments->n_operands &&
-	    !parse_number(arguments->operands[0], 0, UINT8_MAX, &level))
-		return wrong(arguments,
-			     "a feature level is a number from 0 to %u, not '%s'",
-			     UINT8_MAX, arguments->operands[0]);
 	if (!change_begin(&asking, arguments))
-		result = arguments->n_operands ? agree(&asking, level) :
-						 look(&asking);
+		result = look(&asking);
 	kernel_close(asking.kernel);
 	return result;
 }

@@ -313,14 +313,15 @@ static int change_role(const struct asking *asking, uint8_t id, uint8_t role,
 }
 
 static int change_one(const struct arguments *arguments, uint8_t role,
-		      const struct doing *doing, uint8_t *id)
+		      const struct doing *doing)
 {
 	struct asking asking = { 0 };
 	int result = EXIT_ERROR;
+	uint8_t id;
 
-	if (!change_begin(&asking, arguments) && !read_host(&asking, id))
+	if (!change_begin(&asking, arguments) && !read_host(&asking, &id))
 		do
-			result = change_role(&asking, *id, role, doing, 0);
+			result = change_role(&asking, id, role, doing, 0);
 		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
@@ -358,28 +359,24 @@ int run_member_move(const struct arguments *arguments)
 }
 
 /* Say what is left to do on that member's host. */
-static void advise_removed(uint8_t id)
+static void advise_removed(void)
 {
 	if (!print_json)
-		print("if its host still exists, run paxosctl leave there; below feature level 5, id %u is never used again\n",
-		      id);
+		print("if its host still exists, run paxosctl leave there\n");
 }
 
 int run_member_remove(const struct arguments *arguments)
 {
-	uint8_t id;
-	int result = change_one(arguments, PAXOS_NL_ROLE_NONE, &removed, &id);
+	int result = change_one(arguments, PAXOS_NL_ROLE_NONE, &removed);
 
 	if (!result)
-		advise_removed(id);
+		advise_removed();
 	return result;
 }
 
 int run_member_demote(const struct arguments *arguments)
 {
-	uint8_t id;
-
-	return change_one(arguments, PAXOS_NL_ROLE_LEARNER, &learns, &id);
+	return change_one(arguments, PAXOS_NL_ROLE_LEARNER, &learns);
 }
 
 int run_member_promote(const struct arguments *arguments)

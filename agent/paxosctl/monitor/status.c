@@ -50,8 +50,6 @@ static void print_head(const struct group_view *view)
 	print(", %s", name_durability(view->durability));
 	if (view->epoch.value > 1)
 		print(", epoch %" PRIu64, view->epoch.value);
-	if (view->level.value)
-		print(", feature level %" PRIu64, view->level.value);
 	print(", %s", encryption_summary(view));
 	if (view->pending.value)
 		print(", %" PRIu64 " pending", view->pending.value);
@@ -352,9 +350,8 @@ static void print_too_old(const struct group_view *view)
 		member = &view->members[i];
 		if (member->level.known &&
 		    member->level.value < view->level.value)
-			print("  the build of member %u (%s) is too old for feature level %" PRIu64
-			      ": upgrade that host\n",
-			      member->id, view_build(member), view->level.value);
+			print("  the build of member %u (%s) is too old for this group: upgrade that host\n",
+			      member->id, view_build(member));
 	}
 }
 

@@ -38,7 +38,7 @@ struct complaint {
  * @keys: the keys of @filter
  * @driver: this member's part in elections
  * @replacement: its part in promoting new generations
- * @level: its part in FeatureLevel
+ * @level: raises the feature level
  * @members: who the members are
  * @quiet: for replica.quiet
  * @senders: which host each of them is

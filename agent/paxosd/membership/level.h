@@ -2,7 +2,7 @@
 #ifndef _PAXOSD_LEVEL_H
 #define _PAXOSD_LEVEL_H
 
-/* FeatureLevel: on the leader's host, the agent has the group agree on it. */
+/* The leader's agent raises the feature level as soon as all members know a higher one. */
 
 #include "kernel/group.h"
 #include "kernel/members.h"

@@ -364,7 +364,6 @@ static void report_log(const struct recovery *recovery)
 	printf("  what was chosen after slot %" PRIu64
 	       " is lost, with every acknowledgement of it\n",
 	       survivor->highest > elsewhere ? survivor->highest : elsewhere);
-	printf("  feature level %u stays\n", survivor->configuration.level);
 	if (recovery->request->no_gap)
 		printf("  lost slots are used again: revisions and fencing tokens may repeat\n");
 	else

@@ -26,7 +26,6 @@
 #include "offline/switch.h"
 #include "open.h"
 #include "runtime/wait.h"
-#include "snapshot/configuration.h"
 #include "storage/evidence.h"
 
 #define FIND_NS		10000000000ULL
@@ -119,8 +118,7 @@ static int get_generation(struct claim *claim)
 		return 0;
 	if (claim->verdict != CLAIM_TOO_OLD)
 		return claim_explain(claim);
-	say_error("that cluster is below feature level 5: run paxosctl level %u there, and this command again",
-		  configuration_level());
+	say_error("that cluster cannot take members back yet: wait until its leader is upgraded and has heard all members, and run this command again");
 	return -1;
 }
 

@@ -43,7 +43,7 @@ static void assert_released_keys(void)
 
 	while (fgets(line, sizeof(line), file))
 		if (sscanf(line, "%30[A-Za-z]", key + 1) == 1)
-			assert_non_null(strstr(" Id Cluster Key Self FeatureLevel AutoReplace LogSpace Address ",
+			assert_non_null(strstr(" Id Cluster Key Self AutoReplace LogSpace Address ",
 					       strcat(key, " ")));
 	fclose(file);
 }
@@ -62,7 +62,6 @@ static void test_members(void **state)
 	assert_string_equal(config.warning, "");
 	assert_int_equal(config.n_members, 2);
 	assert_int_equal(config.log_space, 2ULL * PAXOS_NL_BYTES_MAX);
-	assert_int_equal(config.feature_level, configuration_level());
 	assert_released_keys();
 	assert_int_equal(config.encryption, PAXOS_NL_ENCRYPTION_NO);
 	assert_string_equal(address_name(&config.members[0].address, name),

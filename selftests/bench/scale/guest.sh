@@ -33,7 +33,7 @@ at_level() { [ "$(on "$1" paxosctl -j status 1 | field level)" -ge 4 ]; }
 # up MEMBERS DURABILITY LIMIT [OPTION...]
 up() {
 	local i
-	scripts/cluster up "$1" --durability "$2" --set FeatureLevel=255 \
+	scripts/cluster up "$1" --durability "$2" \
 		--minimal --set Election=no --set Encryption=yes "${@:4}" >&2
 	await on 1 paxosctl campaign -w
 	for ((i = 1; i <= $1; i++)); do

@@ -13,7 +13,7 @@ number=0 status=0
 # The cheapest disks: they take bios, move no data and complete them at once.
 modprobe null_blk nr_devices=2 queue_mode=0 irqmode=0 gb=1
 modprobe -a paxos_kv softdog
-scripts/cluster up 1 --minimal --set FeatureLevel=3 >&2
+scripts/cluster up 1 --minimal >&2
 mkdir -p /run/paxos-dlm
 echo 'NeverPaused = yes' >/run/dlm.conf
 scripts/cluster exec 1 paxos-dlm /run/dlm.conf >&2 &

@@ -55,7 +55,7 @@ void netlink_close(struct netlink *netlink)
 
 int group_read(struct group *group, struct netlink *netlink, char *error, size_t size)
 {
-	*group = (struct group){ .number = 1, .self = 1, .leader = 1, .level = fake.level };
+	*group = (struct group){ .number = 1, .self = 1, .leader = 1 };
 	return 0;
 }
 

@@ -52,8 +52,8 @@ struct node {
 };
 
 extern struct node nodes[HOSTS_MAX];
-/* The group's feature level, and the highest id that it has had. */
-extern unsigned int cluster_level, cluster_last_id;
+/* The highest id that the group has had. */
+extern unsigned int cluster_last_id;
 /* A clone has run in this life. */
 extern bool cluster_cloned;
 

@@ -84,7 +84,7 @@ bool config_lists_only_former(const struct node *node)
 
 void config_adjust(struct node *node)
 {
-	char key[32], value[32], level[8];
+	char key[32], value[32];
 	const char *line;
 
 	for (line = settings.sizes; sscanf(line, "%31s = %31s", key, value) == 2; line = strchr(line, '\n') + 1)
@@ -94,8 +94,6 @@ void config_adjust(struct node *node)
 		config_set(node, "LogSpace", "16M");
 	if (settings.manual)
 		config_set(node, "AutoReplace", NULL);
-	snprintf(level, sizeof(level), "%u", cluster_level);
-	config_set(node, "FeatureLevel", level);
 }
 
 void config_derive(struct node *node, const struct node *from)

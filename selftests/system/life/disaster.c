@@ -139,7 +139,7 @@ static void cluster_succeed(struct step *step, struct node *first, unsigned int 
 bool runbook_restore(struct step *step)
 {
 	struct node *node = node_pick(step, VOTER, NULL);
-	const bool keeps = cluster_level >= 5 && pick(step, 4);
+	const bool keeps = pick(step, 4);
 	unsigned int lost;
 
 	if ((!backup.exists || backup.era != history_era) && !runbook_back_up(step))
@@ -176,7 +176,7 @@ bool runbook_recover(struct step *step)
 		return false;
 	damaged = pick(step, 2) && machine_is_simulated && salvage_prepare(node);
 	task_sleep(pick_time(step, 4 * SECOND));
-	lost = cluster_abandon(step, node, cluster_level >= 5);
+	lost = cluster_abandon(step, node, true);
 	for_each_member(other)
 		if (other->former) {
 			other->enabled = false;

@@ -72,12 +72,11 @@ static void draw_settings(struct step *step)
 		settings.ballast = 80;
 		settings.capacity = 32 << 20;
 	}
-	settings.level = ONE_OF(step, 6, 6, 6, 5, 4, 2);
 	settings.founders = pick(step, 3) ? members : 1;
 	settings.invited = members - settings.founders;
 	settings.think = ONE_OF(step, 100, 200, 400, 1500) * MILLISECOND;
 	settings.value_size = ONE_OF(step, 100, 3000, 3000, 20000);
-	settings.one_file = pick(step, 3) && settings.level >= 5;
+	settings.one_file = pick(step, 3);
 	settings.manual = !pick(step, 5);
 }
 

@@ -50,7 +50,7 @@ struct step {
  * Self and run `paxosd setup`. @manual turns AutoReplace off.
  */
 extern struct settings {
-	unsigned int founders, invited, level;
+	unsigned int founders, invited;
 	const char *sizes;
 	uint64_t capacity, think;
 	unsigned int value_size, ballast;

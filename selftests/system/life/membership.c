@@ -26,7 +26,7 @@ bool cluster_can_spare(void)
 
 bool cluster_heals_itself(void)
 {
-	return !settings.manual && cluster_level >= 5;
+	return !settings.manual;
 }
 
 static const struct node *excluded;
@@ -126,13 +126,11 @@ void cluster_await_level(void)
 {
 	struct patience patience = { 0 };
 	struct node *node;
-	char level[16];
 
-	snprintf(level, sizeof(level), "\"level\":%u,", cluster_level);
 	for_each_member(node)
-		while (!strstr(look(node, "paxosctl -j level")->out.text, level))
+		while (!strstr(look(node, "paxosctl -j level")->out.text, "\"level\":6,"))
 			if (!patience_left(&patience))
-				fail("host%u never reaches feature level %u", NUMBER(node), cluster_level);
+				fail("host%u never reaches the feature level", NUMBER(node));
 }
 
 void node_set_up(struct step *step, struct node *node)
@@ -190,7 +188,6 @@ void cluster_found(struct step *step)
 	char addresses[200] = "";
 	struct node *node;
 
-	cluster_level = settings.level;
 	narrate("each state directory has a disk of %u MiB", (unsigned int)(settings.capacity >> 20));
 	for (node = nodes; node < nodes + settings.founders; node++) {
 		node->role = VOTER;
@@ -224,7 +221,7 @@ void node_invite(struct step *step, struct node *node)
 	service_start(node);
 }
 
-/* With a new id, and the commands that work at every feature level. */
+/* With a new id. */
 static void node_prepare(struct step *step, struct node *node)
 {
 	node_enter(node, cluster_last_id + 1);
@@ -245,11 +242,8 @@ static void node_join(struct step *step, struct node *node)
 		node_enter(node, cluster_last_id + 1);
 		config_derive(node, cluster_other(step, node));
 		node_set_up(step, node);
-	} else if (cluster_level >= 5) {
-		node_invite(step, node);
 	} else {
-		node_prepare(step, node);
-		node_add(step, node);
+		node_invite(step, node);
 	}
 	node_await_vote(node);
 	node->role = VOTER;
@@ -416,7 +410,7 @@ void node_rejoin(struct step *step, struct node *node)
 	} else if (settings.one_file) {
 		config_derive(node, node);
 		node_set_up(step, node);
-	} else if (cluster_level < 5) {
+	} else if (!pick(step, 3)) {
 		node_prepare(step, node);
 		node_replace(step, node, old_id);
 	} else if (pick(step, 3)) {

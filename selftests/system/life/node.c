@@ -13,7 +13,7 @@
 #define EXIT_REFUSES	3
 
 struct node nodes[HOSTS_MAX];
-unsigned int cluster_level, cluster_last_id;
+unsigned int cluster_last_id;
 static unsigned int last_leader;
 
 unsigned int nodes_count(enum role role)

@@ -158,19 +158,6 @@ static bool mistake_premature_key(struct step *step)
 	return true;
 }
 
-static bool runbook_raise_level(struct step *step)
-{
-	if (cluster_level == 6)
-		return false;
-	if (pick(step, 2))
-		reload_all(step, "FeatureLevel", "6", NULL);
-	else
-		insist(step, node_pick(step, VOTER, NULL), "paxosctl level 6");
-	cluster_level = 6;
-	cluster_await_level();
-	return true;
-}
-
 static bool runbook_new_address(struct step *step)
 {
 	struct node *node = node_take(step);
@@ -225,7 +212,6 @@ const struct action runbooks[] = {
 	{ "runbook: change the key", SOLE, 1, runbook_change_key },
 	{ "runbook: change the encryption", SOLE, 1, runbook_encryption },
 	{ "mistake: a premature key", QUIET, 1, mistake_premature_key },
-	{ "runbook: raise the level", SOLE, 2, runbook_raise_level },
 	{ "runbook: change a priority", OPERATION, 2, runbook_priority },
 	{ "runbook: update the files", QUIET, 1, runbook_update_files },
 	{ "runbook: transfer the lead", OPERATION, 2, runbook_transfer },

@@ -34,7 +34,7 @@ static void scenario_main(void *context)
 	const struct scenario *scenario = context;
 	struct host *host;
 
-	settings = (struct settings){ .level = 6, .capacity = 20ULL << 30 };
+	settings = (struct settings){ .capacity = 20ULL << 30 };
 	network.delay = 100 * MICROSECOND;
 	for (host = &hosts[1]; host <= &hosts[HOSTS_MAX]; host++) {
 		*host = (struct host){ .number = host - hosts, .jitter = 50 * MICROSECOND };

@@ -122,10 +122,9 @@ SCENARIO(so_is_the_loss_of_the_first_of_two_recoveries)
 	overwrite_is_repaired(first, zeros, sizeof(zeros));
 }
 
-/* Its file still lists the lost member, and this level records no machine. */
+/* Its file still lists the lost member, and a directory from 1.6 may record no machine. */
 SCENARIO(so_is_that_of_the_segment_that_added_all_later_members)
 {
-	settings.level = 4;
 	found(2, "");
 	power_off(2);
 	NODE(2)->role = SPARE;
@@ -136,6 +135,7 @@ SCENARIO(so_is_that_of_the_segment_that_added_all_later_members)
 	inode_sync(tree_find(&hosts[1], STATE "/durable"));
 	power_off(1);
 	tree_remove(&hosts[1], STATE "/0000000004.wal");
+	tree_remove(&hosts[1], STATE "/machine");
 	node_switch_on(NODE(1));
 	UNTIL(logged(1, "is repaired: damaged places"));
 	check_fine();

@@ -411,14 +411,12 @@ SCENARIO(a_repair_keeps_the_votes_that_go_to_a_deleted_segment)
 	ends_well();
 }
 
-/* Its file is from before the upgrade, so only the heartbeats show that it may get an answer. */
 SCENARIO(a_host_without_a_log_waits_for_members_that_it_hears)
 {
 	settle(3);
 	power_off(2);
 	NODE(2)->wounded = true;
 	node_wipe(NODE(2));
-	config_set(NODE(2), "FeatureLevel", "2");
 	cut(1, 2, TRAFFIC_TCP);
 	cut(2, 3, TRAFFIC_TCP);
 	node_switch_on(NODE(2));

@@ -258,7 +258,6 @@ SCENARIO(the_state_that_was_set_aside_is_whole)
 
 SCENARIO(a_full_store_is_inert_too)
 {
-	settings.level = 2;
 	found(1, "");
 	ON(1, "paxosctl kv put key value");
 	ON(1, "paxosctl kv limit 1");

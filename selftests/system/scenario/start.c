@@ -150,10 +150,9 @@ SCENARIO(the_first_host_repairs_the_segment_that_added_all_others)
 	CHECK(check_log(1) == 1);
 }
 
-/* That level records no machine, so only the file "heard" shows that there are others. */
-SCENARIO(so_it_does_below_level_5)
+/* A directory from 1.6 may record no machine. Then only the file "heard" shows that there are others. */
+SCENARIO(so_it_does_without_a_record_of_its_machine)
 {
-	settings.level = 4;
 	found(1, "");
 	node_reboot(NODE(1));
 	check_fine();
@@ -162,6 +161,7 @@ SCENARIO(so_it_does_below_level_5)
 	inode_sync(tree_find(&hosts[1], STATE "/durable"));
 	power_off(1);
 	tree_remove(&hosts[1], STATE "/0000000003.wal");
+	tree_remove(&hosts[1], STATE "/machine");
 	node_switch_on(NODE(1));
 	UNTIL(logged(1, "is repaired: damaged places"));
 	check_fine();
@@ -174,7 +174,7 @@ SCENARIO(others_notice_a_lost_end_that_the_disk_cannot_tell)
 	uint64_t earlier[5];	/* struct wal_durable: magic, sequence, end, ... */
 	char segment[64];
 
-	settings.level = 4;
+	settings.manual = true;
 	found(3, "");
 	task_sleep(5 * SECOND);
 	durable = tree_find(&hosts[2], STATE "/durable");

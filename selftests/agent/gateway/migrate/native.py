@@ -36,7 +36,7 @@ def every_kind_of_key_is_imported():
         etcd.kv.DeleteRange(rpc.DeleteRangeRequest(key=b"key07"))
         revision = etcd.revision()
         done = member.imports(etcd.url, says="verified 47 keys and 2 leases. Prefix: k8s/")
-        assert "feature level 4" in done.stderr and not done.stdout
+        assert not done.stdout
         assert b"k8s/leasedtwice" in member.snapshot() and b"key07" not in member.snapshot()
         assert etcd.revision() == revision
 
@@ -70,10 +70,10 @@ def a_dry_run_allows_writes_and_copies_nothing():
     assert copy.revision() == 1
 
 
-def a_long_key_raises_the_feature_level():
+def a_long_key_is_imported():
     etcd, member = small(), Member()
     etcd.put(b"k" * 4347, b"long")
-    assert "feature level 5" in member.imports(etcd.url, says="verified 42 keys").stderr
+    member.imports(etcd.url, says="verified 42 keys")
     assert b"etcd/" + b"k" * 4347 + b"long" in member.snapshot()
 
 
@@ -328,7 +328,7 @@ def an_export_notices_writes_but_lets_leases_end():
             says="may hold an incomplete copy")
 
 
-main((every_kind_of_key_is_imported, a_long_key_raises_the_feature_level,
+main((every_kind_of_key_is_imported, a_long_key_is_imported,
       v2_keys_are_not_left_behind_silently, a_dry_run_allows_writes_and_copies_nothing,
       an_empty_etcd_is_imported_once,
       a_page_that_is_too_large_is_read_in_parts, what_paxos_cannot_store_is_named,

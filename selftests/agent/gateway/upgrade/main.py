@@ -156,9 +156,7 @@ def highest_level():
 
 def they_serve_the_same_at_the_highest_feature_level():
     level = local.until(highest_level)
-    with under_load(2, 3):
-        hosts.on(1, f"paxosctl level {level}")
-        local.until(lambda: all(hosts.status(host)["level"] == level for host in hosts.ALL))
+    local.until(lambda: all(hosts.status(host)["level"] == level for host in hosts.ALL))
     print(f"# level {level}")
     go_on()
 
