@@ -311,7 +311,8 @@ static void test_a_claim_with_a_lease_of_its_own_is_settled(void **state)
 	u64 token;
 
 	works(PUSH("z", "1"));
-	token = works(PUT("queue/q/claim/z", "", .lease = lease))->revision;
+	token = works(REQUEST(TXN, ITEMS(paxos_put(THEN, S("queue/q/claim/z"), S(""), lease))))
+			->revision;
 	fails(-EBUSY, POP());
 	works(EXTEND("z", token));
 	works(ACK("z", token));
