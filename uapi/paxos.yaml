@@ -711,7 +711,7 @@ attribute-sets:
       -
         name: discreet
         type: u8
-        doc: 1 if the heartbeats of the agent obey "untold".
+        doc: 1 tells the module of 1.6 that the agent's heartbeats obey "untold".
         checks:
           max: 1
       -

@@ -92,7 +92,7 @@ struct paxos_range {
 #define PAXOS_MARK_NUMBER	0x40	/* it has a @number, and wants an ack */
 #define PAXOS_MARK_ASKS		0x80	/* at once */
 #define PAXOS_ACK_BITS		62
-/* The stamp of a vital Forward. Those of other Forwards are odd in older builds. */
+/* The stamp of a vital Forward. */
 #define PAXOS_STAMP_VITAL	2
 /* The low bits of the stamp of a Forward or Accept that another one follows at once. */
 #define PAXOS_STAMP_MORE	4

@@ -67,7 +67,7 @@ bool paxos_revert_suspected(struct paxos_core *core, const struct paxos_message 
 		core->hurried = 0;
 		core->hurried_until = core->now + ASK_US;
 	}
-	if (message->type == PAXOS_WITNESS || message->type == PAXOS_WITNESS_REPLY || peer->old) {
+	if (message->type == PAXOS_WITNESS || message->type == PAXOS_WITNESS_REPLY) {
 		core->unheard &= ~bit;
 	} else if (!(core->hurried & bit) &&
 		   (core->unheard & bit || message->commit < peer->commit)) {

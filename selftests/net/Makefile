@@ -20,13 +20,13 @@ TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash
 	$(ROOT)/selftests/cluster/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking
-TEST_GEN_FILES += kv_churn lending scoped application elect enter tape sealer wiretap worker
+TEST_GEN_FILES += kv_churn lending scoped application elect enter tape sealer wiretap worker outdated
 LOCAL_HDRS := enter.h genl.h recording.h family.h families.h nlfuzz.h seal.h
 TEST_FILES += consul.bash http installed.bash links.bash runbooks.awk
 TEST_FILES += $(ROOT)/agent/docs/operate.md $(ROOT)/agent/docs/upgrade.md $(ROOT)/agent/docs/security.md
 
 CFLAGS += -O2 -g -std=gnu2x -D_GNU_SOURCE -Wall -Wextra
-SEALING := $(addprefix $(OUTPUT)/,flood sealer wiretap)
+SEALING := $(addprefix $(OUTPUT)/,flood outdated sealer wiretap)
 $(SEALING): CFLAGS += $(addprefix -I$(ROOT)/,kmod/shim kmod uapi agent)
 $(SEALING): LDLIBS += -lsodium
 WAL := $(addprefix $(ROOT)/agent/paxosd/storage/wal/,wal.c segment.c read.c format.c index.c trim.c \

@@ -166,36 +166,6 @@ a_host_restarts_from_its_snapshot_and_catches_up() {
 	large_blocks_were_refused
 }
 
-sends_ip_fragments() {
-	quietly_on "$1" burst -n 1 -l 10000 probe >&2 &&
-		quietly_on "$1" cat /proc/net/snmp | awk '$1 == "Ip:" {
-				if (column) exit !$column
-				for (i = 2; i <= NF; i++)
-					if ($i == "FragCreates") column = i
-			}'
-}
-
-# Such a build has no encryption, and ignores Path messages (type 16).
-values_travel_in_ip_fragments_as_with_the_first_release() {
-	local i
-	need nft
-	cluster down
-	cluster up 3 --minimal
-	cluster kill 1 2 3
-	for i in 1 2 3; do
-		on "$i" nft 'add table inet old
-			add chain inet old input { type filter hook input priority 0; }
-			add rule inet old input udp dport 7400 @th,136,8 16 drop'
-	done
-	cluster start 1 2 3
-	fragment
-	for i in "$leader" "$follower"; do
-		until_true sends_ip_fragments "$i"
-		propose_largest "$i"
-	done
-	large_blocks_were_refused
-}
-
 run_tests \
 	reads_return_what_was_written_before \
 	the_status_is_shown_to_any_user \
@@ -204,5 +174,4 @@ run_tests \
 	small_records_do_so_even_if_the_pool_is_empty \
 	the_largest_values_reach_the_log_and_its_listeners \
 	the_largest_values_of_the_store_are_read_and_watched \
-	a_host_restarts_from_its_snapshot_and_catches_up \
-	values_travel_in_ip_fragments_as_with_the_first_release
+	a_host_restarts_from_its_snapshot_and_catches_up

@@ -2,8 +2,9 @@
 # What the namespace tests need beside the tools.
 NET_HELPERS := $(addprefix $(B)/net/,burst failover flood glance herald nlsend nlfuzz logwrites notified journaled recorder kv_burst kv_recorder udplisten)
 NET_HELPERS += $(B)/net/kv_churn $(B)/net/enter $(B)/net/tape $(B)/net/scoped $(B)/net/sealer $(B)/net/wiretap
+NET_HELPERS += $(B)/net/outdated
 NET_HELPERS += $(B)/net/lending
-NET_SEALING := flood sealer wiretap
+NET_SEALING := flood outdated sealer wiretap
 TEST_PROGRAMS += $(NET_HELPERS)
 
 $(NET_HELPERS): $(B)/%: $(call fast,selftests/%)

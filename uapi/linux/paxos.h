@@ -11,8 +11,8 @@
  *
  * PROPOSE, READ, RECONFIGURE and PULL answer when there is something to say. With
  * NLM_F_ACK, the ACK or an error comes last, after the answer, as everywhere in
- * netlink. Older builds send the ACK of these commands at once. A program that is
- * for them, too, does not set this flag here: it reads one answer, or an error.
+ * netlink. Without it, there is one answer, or an error.
+ *
  * -ENOBUFS, from recvmsg() or in an ACK, means that the socket had no room for an
  * answer. That is no refusal: the outcome is unknown.
  *
@@ -307,9 +307,9 @@
  * PAXOS_CMD_ATTACH: PAXOS_A_GROUP. -EBUSY: another agent is attached; the
  *	extack message names its port. Answers PAXOS_A_INSTANCE, PAXOS_A_STATE,
  *	PAXOS_A_DURABLE, PAXOS_A_LSN, PAXOS_A_DURABILITY.
- *	With PAXOS_A_DISCREET (u8, 1) the agent promises that its heartbeats obey
- *	PAXOS_A_UNTOLD. Without it, a member that answers late cannot reveal an
- *	older disk, until the group is started again.
+ *	The agent's heartbeats must obey PAXOS_A_UNTOLD, or a member that answers
+ *	late cannot reveal an older disk. Tell the module of 1.6 that they do, with
+ *	PAXOS_A_DISCREET (u8, 1); later ones ignore that attribute.
  *	If the state is restoring, send all records with RESTORE, then START. If
  *	it is running, look whether the records on the disk are of this
  *	instance: if so, PULL from the last lsn on the disk; if not, leave the

@@ -12,8 +12,8 @@
  * blame, points at it.
  *
  * Commands with PAXOS_KV_A_TIMEOUT may answer late. With NLM_F_ACK, the ACK or an
- * error comes last, after the answer; linux/paxos.h says what older builds do,
- * and what -ENOBUFS means.
+ * error comes last, after the answer.
+ * linux/paxos.h says what -ENOBUFS means.
  *
  * A revision is a slot of the group's log. Every command names
  * PAXOS_KV_A_GROUP: u32. The first command makes this host hold the store: it

@@ -15,7 +15,7 @@
 #define SMALL		4	/* keeps in a batch that was not worth the wait */
 #define ALONE_MAX	255
 #define TIMEOUT_MIN	500	/* ms; more urgent keeps go alone */
-/* A larger entry would wait behind bulk data on an older leader, whose PAXOS_SMALL is 512. */
+/* Well within PAXOS_SMALL, so that the entry does not wait behind bulk data. */
 #define FULL		((512 - sizeof(struct kv_header)) / sizeof(u64))
 
 static_assert(FULL <= KV_KEEPS_MAX);

@@ -8,8 +8,8 @@
  * build apply them alike.
  *
  * By default the oldest history goes when the store nears its limit. That cannot
- * wait, and the leader may run a build that does not do it, so every host
- * proposes it. The first proposal takes effect; the others are refused cheaply.
+ * wait, so every host proposes it. The first proposal takes effect; the others
+ * are refused cheaply.
  *
  * If the store was told how much history to keep, the leader proposes to compact
  * what is older. If it does not, another host does so later.

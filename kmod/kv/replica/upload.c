@@ -11,7 +11,7 @@
  * A transaction takes effect with its last fragment, which is sent only after all
  * others were chosen. So whatever goes wrong before that, it was not chosen.
  */
-#define WINDOW_MIN	4	/* as many as older builds join at once */
+#define WINDOW_MIN	4
 
 static void fragment_done(struct paxos_request *request)
 {

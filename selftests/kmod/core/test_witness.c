@@ -468,31 +468,6 @@ static void test_late_leader(void **state)
 	cluster_free(c);
 }
 
-/* During an upgrade: a build that does not know the question is no reason. */
-static void test_old_build(void **state)
-{
-	struct cluster *c = started(3);
-
-	paxos_core_old(core_of(c, 1), 2);
-	assert_false(votes(c, 1));
-	paxos_core_old(core_of(c, 1), 3);
-	assert_true(votes(c, 1));
-	assert_false(votes(c, 2));
-	cluster_free(c);
-
-	/* Once all are known to know it, it is the network that keeps answers. */
-	c = cluster_make(3);
-	c->config.level = 1;
-	start(c, 1);
-	paxos_core_old(core_of(c, 1), 2);
-	paxos_core_old(core_of(c, 1), 3);
-	assert_false(votes(c, 1));
-	drop(c, ANY, ANY, ANY);
-	advance(c, 100 * MS);
-	assert_true(queued(c, PAXOS_WITNESS, 1, 3));
-	cluster_free(c);
-}
-
 /* Nobody answers it yet, perhaps for days. Once it belongs here, it does not wait. */
 static void test_waiting_host(void **state)
 {
@@ -678,7 +653,6 @@ int main(void)
 		     test_two_late_witnesses),
 		TEST("a late witness accuses no healthy member",
 		     test_late_leader),
-		TEST("an old build cannot be asked", test_old_build),
 		TEST("a host that waits to be added asks seldom",
 		     test_waiting_host),
 		TEST("a member that moves and returns is no double",

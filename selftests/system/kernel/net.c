@@ -53,14 +53,6 @@ int ip_local_out(struct net *net, struct sock *sk, struct sk_buff *skb)
 	return datagram_send(packet);
 }
 
-/* Only version 1.1 and older get fragments. Under heavy loss, a member may briefly pass for one. */
-void send_in_fragments(struct sk_buff *skb)
-{
-	if (!network.lost_heavily)
-		fail("a datagram is sent in IP fragments, although every member can do without");
-	kfree_skb(skb);
-}
-
 static void tunnel_receive(struct socket_file *endpoint, const struct packet *packet)
 {
 	struct sock *sk = container_of(endpoint, struct sock, endpoint);

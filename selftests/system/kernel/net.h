@@ -208,7 +208,6 @@ extern struct in_device eth0_addresses;
 struct rtable *ip_route_output_flow(struct net *net, struct flowi4 *flow, const struct sock *sk);
 void routes_flush(void);
 int ip_local_out(struct net *net, struct sock *sk, struct sk_buff *skb);
-void send_in_fragments(struct sk_buff *skb);
 
 #define inet_addr_type_dev_table(net, dev, at)	(network_is_local(at) ? RTN_LOCAL : RTN_UNICAST)
 #define dev_get_by_index_rcu(net, index)	((index) == eth0.ifindex ? &eth0 : NULL)
@@ -235,7 +234,6 @@ void send_in_fragments(struct sk_buff *skb);
 #define ipv4_is_lbcast(address)			((address) == INADDR_BROADCAST)
 #define ipv4_is_multicast(address)		IN_MULTICAST(ntohl(address))
 #define ipv4_is_zeronet(address)		(!(address))
-#define udp_tunnel_xmit_skb(rt, sk, skb, ...)	send_in_fragments(skb)
 
 /* IPv6 is configured out, but the module still names these. */
 #define IPV6_ADDR_ANY		0x0000

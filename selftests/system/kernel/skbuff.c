@@ -96,13 +96,6 @@ int skb_copy_bits(const struct sk_buff *skb, int offset, void *to, int size)
 	return 0;
 }
 
-int skb_store_bits(struct sk_buff *skb, int offset, const void *from, int size)
-{
-	WARN_ON_ONCE(skb->len != skb->data_len);
-	memcpy(skb->paged + offset, from, size);
-	return 0;
-}
-
 void *skb_put(struct sk_buff *skb, unsigned int size)
 {
 	WARN_ON_ONCE(size > (unsigned int)skb_tailroom(skb));

@@ -39,7 +39,6 @@ int pskb_expand_head(struct sk_buff *skb, int before, int after, gfp_t gfp);
 void skb_add_rx_frag(struct sk_buff *skb, int i, struct page *page, int offset, int size,
 		     unsigned int truesize);
 int skb_copy_bits(const struct sk_buff *skb, int offset, void *to, int size);
-int skb_store_bits(struct sk_buff *skb, int offset, const void *from, int size);
 void *skb_put(struct sk_buff *skb, unsigned int size);
 void *__skb_push(struct sk_buff *skb, unsigned int size);
 void skb_trim(struct sk_buff *skb, unsigned int size);

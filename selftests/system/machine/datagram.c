@@ -59,8 +59,6 @@ int datagram_send(struct packet *packet)
 	const unsigned int loss = to ? network.loss[this_host->number][to->number] : 0;
 	struct packet *copy;
 
-	if (loss >= 10 || (network.loss_one_in && network.loss_one_in <= 10))
-		network.lost_heavily = true;
 	if (error || !to || one_in(network.loss_one_in) || (loss && draw(100) < loss)) {
 		free(packet);
 		return error;

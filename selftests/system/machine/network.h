@@ -30,7 +30,6 @@ enum traffic {
 extern struct network {
 	uint64_t delay, jitter;
 	unsigned int loss_one_in, duplicate_one_in;
-	bool lost_heavily;	/* at some time, a link has lost 10 % or more */
 	uint8_t blocked[HOSTS_MAX + 1][HOSTS_MAX + 1];
 	uint8_t loss[HOSTS_MAX + 1][HOSTS_MAX + 1];
 	uint64_t detour[HOSTS_MAX + 1][HOSTS_MAX + 1];
