@@ -210,7 +210,7 @@ static void take_barrier(struct store_call *ask, const struct paxos_result *answ
 	}
 }
 
-void kv_compact(struct call *call, const void *message)
+void kv_compaction(struct call *call, const void *message)
 {
 	const struct api_compaction_request *request = message;
 	struct compaction *compaction;

@@ -28,7 +28,7 @@ const struct method methods[] = {
 	  &api_txn_request, &api_txn_response, .take = kv_txn },
 	{ KV("Compact"), { "kv/compaction" },
 	  &api_compaction_request, &api_compaction_response,
-	  .take = kv_compact },
+	  .take = kv_compaction },
 
 	{ "/etcdserverpb.Watch/Watch", { "watch" },
 	  &api_watch_request, &api_watch_response,

@@ -9,7 +9,7 @@
 void kv_range(struct call *call, const void *request);
 void kv_put(struct call *call, const void *request);
 void kv_delete_range(struct call *call, const void *request);
-void kv_compact(struct call *call, const void *request);
+void kv_compaction(struct call *call, const void *request);
 void kv_txn(struct call *call, const void *request);
 
 void watch_take(struct call *call, const void *request);

@@ -10,6 +10,7 @@ $(LIB_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/lib/,harness soc
 	$(call link_safe,-lcmocka -lmnl -lsystemd $(call wrap,$(LIB_WRAPS)))
 $(B)/selftests/agent/lib/test_gateway: $(call safe,agent/gateway.a $(BASE))
 $(B)/selftests/agent/lib/test_dlm: $(call safe,agent/resource.a)
+$(ETCD_SERVICE_TESTS): $(call safe,$(FAKE_SOURCES)) $(KV_SAFE)
 $(B)/fuzz/fuzz-consul: $(call safe,$(addprefix selftests/agent/lib/,sockets clock) $(FAKE_SOURCES)) \
 	$(KV_SAFE)
 

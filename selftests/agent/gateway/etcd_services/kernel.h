@@ -3,31 +3,27 @@
 #define _SELFTESTS_ETCD_KERNEL_H
 
 /*
- * A store that is made up: it stands behind agent/gateway/store/store.h, understands the
- * library's netlink messages, and keeps all that ever happened in one list, which it
- * reads from the beginning each time.
+ * Stands in for agent/gateway/store/store.h. It keeps each question until the test lets the fake
+ * kernel (../../lib/fake) answer it.
  */
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#define KERNEL_KEY 64
-
-/* sub: the place within the revision; version 0: a deletion. */
 struct version {
-	uint64_t revision;
-	uint32_t sub;
-	char key[KERNEL_KEY];
-	char value[KERNEL_KEY];
-	uint64_t create, version, lease;
+	uint64_t revision, create, version, lease;
+	char value[64];
 };
 
 /**
  * struct kernel - what tests may set and see
- * @pairs: how many fit into one answer
+ * @revision: of the store; only to be read
+ * @compacted: the first revision that the gateway can read
+ * @now: in ms, for the time that leases have left. None expires
+ * @pairs: how many fit into one answer; 0: as in the module
  * @brief: leave the pairs before out, as if they were too large
- * @flat: refuse the transactions that need feature level 4
+ * @flat: refuse the transactions that the gateway can guard instead
  * @shuffle: answer questions in any order, and put work off at random: see pace.c
  * @slow: all work goes to the worker, which has run so many @jobs
  * @fail: the next question is refused with this error, once; but for a watch:
@@ -36,9 +32,7 @@ struct version {
  * @asked: how many questions were answered, by command
  */
 struct kernel {
-	uint64_t revision, compacted;
-	struct version *history;
-	size_t n;
+	uint64_t revision, compacted, now;
 	unsigned int pairs;
 	bool brief;
 	bool flat;
@@ -54,6 +48,8 @@ extern struct kernel kernel;
 
 void kernel_start(uint64_t revision);
 void kernel_stop(void);
+/* Replace the store with an empty one at @revision. Questions stay. */
+void kernel_recreate(uint64_t revision);
 /* Answer one question; false: there is none that could be answered. */
 bool kernel_step(void);
 void kernel_run(void);
@@ -62,11 +58,11 @@ void kernel_hold(uint8_t cmd, bool hold);
 
 /* Somebody else puts or, with @value NULL, deletes a key. */
 void kernel_put(const char *key, const char *value);
-/* More than one key in one revision: begin, put any number, end. */
-void kernel_begin(void);
-void kernel_put_also(const char *key, const char *value, uint64_t lease);
+/* The same for any number of keys in one revision, which kernel_commit() makes. */
+void kernel_stage(const char *key, const char *value);
+void kernel_commit(void);
 
-/* A key as it was at @revision; NULL: there was none. */
+/* A key as it was at @revision, valid until the next call. NULL: there was none. */
 const struct version *kernel_get(const char *key, uint64_t revision);
 /* Run the first task that was put off. False: there is none. */
 bool kernel_run_task(void);

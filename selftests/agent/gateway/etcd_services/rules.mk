@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# Unit tests of the services of paxos-etcd, with a store and clients that are made up.
+# Unit tests of the services of paxos-etcd, with fake clients. ../../lib adds the fake kernel.
 ETCD_SERVICE_TESTS := $(patsubst selftests/agent/gateway/etcd_services/%.c, \
 	$(B)/selftests/agent/gateway/etcd_services/%,$(wildcard selftests/agent/gateway/etcd_services/test_*.c))
 ETCD_SERVICES := $(addprefix agent/gateway/etcd/,alarm answer api candidate cluster \
@@ -14,6 +14,8 @@ $(call safe,selftests/agent/gateway/etcd_services/%): MORE_CFLAGS = -Iselftests/
 $(ETCD_SERVICE_TESTS): $(B)/%: $(call safe,% $(ETCD_SERVICES) agent/lib/decode agent/lib/encode \
 		$(addprefix selftests/agent/gateway/etcd_services/,kernel client pace))
 	$(call link_safe,-lcmocka -lmnl -lsodium -lsystemd $(call wrap,$(ETCD_WRAPS)))
+
+$(call safe,selftests/agent/gateway/etcd_services/kernel): BASE_CFLAGS += -Wno-unused-parameter
 
 # It counts how often keys are compared.
 $(B)/selftests/agent/gateway/etcd_services/test_watch: ETCD_WRAPS = kv_order_bytes space_has

@@ -364,6 +364,7 @@ static void a_follower_asks_the_leader_about_leases(void **state)
 	for (i = 1; i <= 3; i++)
 		client_ask("LeaseGrant",
 			   &(struct api_lease_grant_request){ .id = i, .ttl = 40 });
+	kernel.now += 20000;
 	assert_string_equal(outcome(ask_ttl(3)), " ID=3 TTL=20 grantedTTL=40;");
 	status.leader = 2;
 	for (i = 0; i < n; i++) {

@@ -156,8 +156,7 @@ static void test_any(void **state)
 	for (i = 0; i < ROUNDS; i++) {
 		kernel.shuffle = true;
 		one_round(n_methods);
-		/* The history is read from its beginning each time. */
-		if (kernel.n < 200 && i < ROUNDS - 1)
+		if (kernel.revision < 1000 && i < ROUNDS - 1)
 			continue;
 		end_calls();
 		client_teardown(state);

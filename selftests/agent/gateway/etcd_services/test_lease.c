@@ -26,6 +26,7 @@ static void test_leases(void **state)
 	assert_string_equal(grant(5), "@11 ID=5 TTL=9;");
 	assert_string_equal(grant(5), "9 etcdserver: lease already exists;");
 	client_ask("Put", &put);
+	kernel.now = 4500;
 	assert_string_equal(client_ask("LeaseTimeToLive", &look),
 			    "@13 ID=5 TTL=4 grantedTTL=9 keys=a;");
 	assert_string_equal(client_ask("LeaseLeases", &look), "@13 leases( ID=5 );");
@@ -153,6 +154,7 @@ static void test_time_to_live_asks_a_quorum(void **state)
 	kernel_run();
 	assert_string_equal(client_said(call), "");
 	grant(5);
+	kernel.now = 4500;
 	kernel_hold(PAXOS_KV_CMD_BARRIER, false);
 	kernel_run();
 	assert_string_equal(client_said(call), "@11 ID=5 TTL=4 grantedTTL=9;");

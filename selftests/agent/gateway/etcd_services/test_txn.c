@@ -251,7 +251,7 @@ static void test_reads_without_any_entry(void **state)
 	struct call *call;
 
 	(void)state;
-	kernel.revision = 0;
+	kernel_recreate(0);
 	call = client_call("Txn", &request);
 	kernel_step();
 	kernel_put("p/a", "1");
@@ -276,13 +276,13 @@ static void test_no_state_that_never_existed(void **state)
 	(void)state;
 	for (i = 0; i < 10; i++) {
 		kernel.flat = i % 2;
-		kernel_put("p/a", "1");
-		kernel_put_also("p/b", "1", 0);
+		kernel_stage("p/a", "1");
+		kernel_put("p/b", "1");
 		call = client_call("Txn", &request);
 		for (step = 0; step < i / 2; step++)
 			kernel_step();
-		kernel_put("p/a", NULL);
-		kernel_put_also("p/b", NULL, 0);
+		kernel_stage("p/a", NULL);
+		kernel_put("p/b", NULL);
 		kernel_run();
 		assert_int_equal(client_said(call)[0], '@');
 		client_end(call);
@@ -804,15 +804,8 @@ static void test_random(void **state)
 	(void)state;
 	srand(test_seed(1));
 	kernel.shuffle = true;
-	for (i = 0; i < ROUNDS; i++) {
+	for (i = 0; i < ROUNDS; i++)
 		one_round(&done);
-		/* The history is read from its beginning each time. */
-		if (kernel.n > 200) {
-			client_teardown(NULL);
-			client_setup(NULL);
-			kernel.shuffle = true;
-		}
-	}
 	assert_true(done > ROUNDS / 3);
 }
 

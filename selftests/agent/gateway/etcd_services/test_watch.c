@@ -525,7 +525,8 @@ static void test_idle_watch_outlives_a_compaction(void **state)
 	(void)state;
 	kernel_put("p/z", "0");
 	create(idle, wish("a", "", 0));
-	kernel.revision += 3;
+	while (kernel.revision < 14)
+		kernel_commit();
 	kernel_run();
 	kernel.compacted = kernel.revision;
 	request.prev_kv = true;
@@ -587,11 +588,11 @@ static void test_split_revision(void **state)
 	client_said(call);
 	kernel.pairs = 2;
 	kernel_put("p/a", "0");
-	kernel_begin();
 	for (i = 0; i < 5; i++) {
 		key[2] = 'b' + i;
-		kernel_put_also(key, "1", 0);
+		kernel_stage(key, "1");
 	}
+	kernel_commit();
 	kernel_put("p/a", "2");
 	kernel_run();
 	assert_string_equal(client_said(call),
@@ -698,7 +699,7 @@ static void test_group_created_again(void **state)
 	(void)state;
 	create(call, wish("a", "", 0));
 	client_said(call);
-	kernel.revision = 3;
+	kernel_recreate(3);
 	kernel.fail_watch = -ESHUTDOWN;
 	assert_non_null(strstr(client_wait(call), "canceled=1"));
 	client_end(call);
@@ -707,6 +708,15 @@ static void test_group_created_again(void **state)
 #define CLIENTS 8
 #define STEPS	10000
 #define KEYS	6
+#define CHANGES 800
+
+/* All that write_some() has done. */
+static struct written {
+	uint64_t revision;
+	int key;
+	bool deleted;
+} history[CHANGES + 4];
+static size_t n_history;
 
 /* What a client has been told. @seen: all up to this revision. */
 struct told {
@@ -722,17 +732,12 @@ struct told {
 
 static const char *const keys[KEYS + 1] = { "a", "b", "c", "d", "e", "f", "g" };
 
-static const struct version *next_event(const struct told *told, uint64_t from,
-					size_t *i)
+static const struct written *next_event(const struct told *told, uint64_t from, size_t *i)
 {
-	for (; *i < kernel.n; ++*i) {
-		const struct version *version = &kernel.history[*i];
-		const int key = version->key[2] - 'a';
-
-		if (version->revision >= from && key >= told->first &&
-		    key < told->last)
-			return &kernel.history[(*i)++];
-	}
+	for (; *i < n_history; ++*i)
+		if (history[*i].revision >= from && history[*i].key >= told->first &&
+		    history[*i].key < told->last)
+			return &history[(*i)++];
 	return NULL;
 }
 
@@ -742,7 +747,7 @@ static void take_answer(struct call *call, const void *message)
 	const struct api_event *event = response->events.items;
 	const uint64_t revision = response->header->revision;
 	struct told *told = call->taker;
-	const struct version *version;
+	const struct written *version;
 	size_t at = 0, i;
 
 	if (response->watch_id == -1)
@@ -767,9 +772,8 @@ static void take_answer(struct call *call, const void *message)
 		version = next_event(told, told->next, &at);
 		assert_non_null(version);
 		assert_true(event[i].kv->mod_revision == (int64_t)version->revision);
-		assert_memory_equal(event[i].kv->key.at, version->key + 2, 1);
-		assert_int_equal(event[i].type == API_EVENT_DELETE,
-				 !version->version);
+		assert_memory_equal(event[i].kv->key.at, keys[version->key], 1);
+		assert_int_equal(event[i].type == API_EVENT_DELETE, version->deleted);
 		told->events++;
 	}
 	/* Nothing up to this revision may be missing. */
@@ -839,14 +843,21 @@ static void act(struct told *told)
 
 static void write_some(void)
 {
+	static bool exists[KEYS];
 	char key[] = "p/?";
 	int i;
 
-	kernel_begin();
 	for (i = rand() % 5; i; i--) {
-		key[2] = 'a' + rand() % KEYS;
-		kernel_put_also(key, rand() % 3 ? "v" : NULL, 0);
+		const int at = rand() % KEYS;
+		const bool puts = rand() % 3;
+
+		key[2] = 'a' + at;
+		kernel_stage(key, puts ? "v" : NULL);
+		if (puts || exists[at])
+			history[n_history++] = (struct written){ kernel.revision + 1, at, !puts };
+		exists[at] = puts;
 	}
+	kernel_commit();
 }
 
 static void test_random(void **state)
@@ -866,7 +877,7 @@ static void test_random(void **state)
 	for (i = 0; i < STEPS; i++) {
 		kernel.pairs = 1 + rand() % 3;
 		kernel.brief = rand() % 2;
-		if (rand() % 20 == 0 && kernel.n < 800)
+		if (rand() % 20 == 0 && n_history < CHANGES)
 			write_some();
 		if (rand() % 4 == 0)
 			act(&clients[rand() % CLIENTS]);

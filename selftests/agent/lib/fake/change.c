@@ -139,7 +139,7 @@ static int propose(struct request *request, struct kv_writer *writer)
 		   kv_lease_find(member_store(request), result->lease)) {
 		/* It overtakes the entries that wait to be applied, as in overtake.c of kmod/kv. */
 		put_result(&finding, member_store(request)->applied);
-		error = answer_send(request->port, finding.answer);
+		error = port_send(request->port, finding.answer);
 	} else {
 		put_result(&finding, slot);
 		error = waiter_change(request, finding.answer);

@@ -129,6 +129,8 @@ struct request {
  * @ram: of each host, in bytes
  * @log_family, @kv_family: their numbers; 0: that module is not loaded
  * @now: in ms, as fake_tick() was told
+ * @pairs_max: in one answer to a read or watch; 0: as many as fit
+ * @brief: watches get no previous pairs, as if those were too large
  * @overruns: answers that did not fit in their socket
  *
  * Only member_become() changes @states, @leader (0: none) and @ballot.
@@ -136,6 +138,8 @@ struct request {
 struct fake {
 	unsigned int members, groups, attr_max, restores;
 	u16 log_family, kv_family;
+	unsigned int pairs_max;
+	bool brief;
 	u64 ram, now, overruns, ballot;
 	u8 leader, states[PAXOS_NL_MEMBERS_MAX + 1];
 	struct replica replicas[FAKE_GROUPS];
@@ -235,7 +239,7 @@ void port_ack(struct port *port, const struct nlmsghdr *request, int error,
 /* Only one answer is written at a time. */
 struct nlmsghdr *answer_begin(const struct nlmsghdr *request);
 /* 0 or -ENOBUFS. */
-int answer_send(struct port *port, const struct nlmsghdr *answer);
+int port_send(struct port *port, const struct nlmsghdr *answer);
 int dump_start(struct request *request, int (*page)(struct request *request));
 /* False: the page is full. */
 bool dump_add(struct nlmsghdr *answer);
@@ -247,14 +251,14 @@ bool dump_add(struct nlmsghdr *answer);
  * @keys: without values
  * @large: the reader takes a size instead of a value; otherwise that is @refused
  * @long_keys: the reader takes those; otherwise they are @refused, too
- * @size: as the module counts it
+ * @size: of the @n pairs, as the module counts it
  */
 struct pairs {
 	struct nlmsghdr *answer;
 	const struct kv_store *history;
 	const struct kv_scope *scope;
 	bool keys, large, long_keys, refused, more;
-	size_t size;
+	size_t size, n;
 };
 
 #define TOO_LARGE_TO_READ "a key or value is larger than this program can read: upgrade it"

@@ -62,7 +62,7 @@ void say_outcome(struct port *port, const struct nlmsghdr *header, u8 outcome)
 
 	mnl_attr_put_u8(answer, header->nlmsg_type == fake.log_family ?
 			PAXOS_A_OUTCOME : PAXOS_KV_A_OUTCOME, outcome);
-	answer_send(port, answer);
+	port_send(port, answer);
 }
 
 static unsigned int draw(struct host *host, unsigned int below)

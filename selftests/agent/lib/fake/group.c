@@ -63,7 +63,7 @@ int group_family(struct request *request)
 		return dump_start(request, family_page);
 	if (!id)
 		return -ENOENT;
-	return answer_send(request->port, family(request, mnl_attr_get_str(name), id));
+	return port_send(request->port, family(request, mnl_attr_get_str(name), id));
 }
 
 /* The last slot that @member knows to be chosen. */
@@ -129,7 +129,7 @@ int group_status(struct request *request)
 {
 	if (is_dump(request))
 		return dump_start(request, groups_page);
-	return answer_send(request->port, describe(request, number(request->attrs[PAXOS_A_GROUP])));
+	return port_send(request->port, describe(request, number(request->attrs[PAXOS_A_GROUP])));
 }
 
 static int group_chosen(struct request *request)
@@ -139,7 +139,7 @@ static int group_chosen(struct request *request)
 	member_catch_up(request);
 	mnl_attr_put_u8(answer, PAXOS_A_OUTCOME, PAXOS_NL_OUTCOME_CHOSEN);
 	mnl_attr_put_u64(answer, PAXOS_A_SLOT, request->replica->store.applied);
-	return answer_send(request->port, answer);
+	return port_send(request->port, answer);
 }
 
 /* A stalled store does not hold up the log. */

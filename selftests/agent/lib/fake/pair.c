@@ -72,11 +72,13 @@ bool pairs_found(void *context, const struct kv_pair *pair)
 	}
 	if (both)
 		size += pair_size(&before) + (before.value ? 0 : 2 * sizeof(u32));
-	pairs->more = pairs->size &&
-		      pairs->size + size > (pair->key_len > KV_KEY_MAX ? ANSWER_LONG : ANSWER_MAX);
+	pairs->more = (fake.pairs_max && pairs->n == fake.pairs_max) ||
+		      (pairs->size &&
+		       pairs->size + size > (pair->key_len > KV_KEY_MAX ? ANSWER_LONG : ANSWER_MAX));
 	if (pairs->more)
 		return false;
 	pairs->size += size;
+	pairs->n++;
 	pair_put(pairs->answer, &shown, both ? &before : NULL, NULL);
 	return true;
 }

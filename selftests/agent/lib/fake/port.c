@@ -58,7 +58,7 @@ struct nlmsghdr *answer_begin(const struct nlmsghdr *request)
 	return answer;
 }
 
-int answer_send(struct port *port, const struct nlmsghdr *answer)
+int port_send(struct port *port, const struct nlmsghdr *answer)
 {
 	if (!port->used || port->used + cost(answer->nlmsg_len) <= port->size) {
 		enqueue(port, answer, answer->nlmsg_len);
@@ -94,7 +94,7 @@ void port_ack(struct port *port, const struct nlmsghdr *request, int error,
 	      const char *text)
 {
 	if (error || request->nlmsg_flags & NLM_F_ACK)
-		answer_send(port, ending(NLMSG_ERROR, request, error, text));
+		port_send(port, ending(NLMSG_ERROR, request, error, text));
 }
 
 bool dump_add(struct nlmsghdr *answer)

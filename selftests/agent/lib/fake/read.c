@@ -150,7 +150,7 @@ static int get_answer(struct request *request)
 		error = count(request, &range);
 		mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_COUNT, range.count);
 	}
-	return error ?: answer_send(request->port, pairs.answer);
+	return error ?: port_send(request->port, pairs.answer);
 }
 
 int read_get(struct request *request)
@@ -186,7 +186,7 @@ int read_value(struct request *request)
 		return refuse(request, -EINVAL, "the offset is beyond the end of the value");
 	mnl_attr_put(answer, PAXOS_KV_A_DATA, min_t(u32, pair.value_len - offset, VALUE_PART),
 		     pair.value + offset);
-	return answer_send(request->port, answer);
+	return port_send(request->port, answer);
 }
 
 static int barrier_answer(struct request *request)
@@ -194,7 +194,7 @@ static int barrier_answer(struct request *request)
 	struct nlmsghdr *answer = answer_begin(request->header);
 
 	mnl_attr_put_u64(answer, PAXOS_KV_A_REVISION, member_store(request)->applied);
-	return answer_send(request->port, answer);
+	return port_send(request->port, answer);
 }
 
 int read_barrier(struct request *request)
@@ -224,7 +224,7 @@ int read_info(struct request *request)
 		mnl_attr_put_u64(answer, PAXOS_KV_A_PERIOD, kept & ~KV_HISTORY_MS);
 	else if (kept != KV_HISTORY_ALL)
 		mnl_attr_put_u64(answer, PAXOS_KV_A_HISTORY, kept);
-	return answer_send(request->port, answer);
+	return port_send(request->port, answer);
 }
 
 static struct nlmsghdr *lease_answer(struct request *request, const struct kv_lease *lease)
@@ -278,5 +278,5 @@ int read_leases(struct request *request)
 		return refuse(request, -EMSGSIZE, TOO_LARGE_TO_READ);
 	if (pairs.more)
 		mnl_attr_put_u8(pairs.answer, PAXOS_KV_A_MORE, 1);
-	return answer_send(request->port, pairs.answer);
+	return port_send(request->port, pairs.answer);
 }

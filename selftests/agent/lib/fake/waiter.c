@@ -27,14 +27,14 @@ int waiter_read(struct request *request, int (*answer)(struct request *request))
 
 static int waiter_send(struct request *waiter)
 {
-	return answer_send(waiter->port, (const void *)waiter->answer->bytes);
+	return port_send(waiter->port, (const void *)waiter->answer->bytes);
 }
 
 /* The time-out of a change ends when it is chosen. */
 int waiter_change(struct request *request, const struct nlmsghdr *answer)
 {
 	if (member_catch_up(request))
-		return answer_send(request->port, answer);
+		return port_send(request->port, answer);
 	request->answer = datagram_new(answer, answer->nlmsg_len);
 	request->resume = waiter_send;
 	request->until = UINT64_MAX;

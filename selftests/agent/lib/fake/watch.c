@@ -23,7 +23,7 @@ static int look(struct request *watch, bool over)
 								  KV_REACH_PREFIX,
 	};
 
-	if (number(watch->attrs[PAXOS_KV_A_BEFORE]))
+	if (number(watch->attrs[PAXOS_KV_A_BEFORE]) && !fake.brief)
 		pairs.history = store;
 	pairs.large = number(watch->attrs[PAXOS_KV_A_LARGE]);
 	pairs.long_keys = number(watch->attrs[PAXOS_KV_A_LONG]);
@@ -44,7 +44,7 @@ static int look(struct request *watch, bool over)
 		return LATER;
 	mnl_attr_put_u64(pairs.answer, PAXOS_KV_A_REVISION, watch->position.revision);
 	mnl_attr_put_u32(pairs.answer, PAXOS_KV_A_SUB, watch->position.sub);
-	return answer_send(watch->port, pairs.answer);
+	return port_send(watch->port, pairs.answer);
 }
 
 int watch_start(struct request *request)
