@@ -18,7 +18,7 @@ static struct question {
 } questions[CALLS];
 static size_t n_calls;
 
-static struct paxos_client client = { .group = 1 };
+static struct paxos_client client = { .group = 1, .long_keys = true };
 static struct kv_store *const state = &fake.replicas[0].store;
 static struct port port;
 static bool held[32];
@@ -245,7 +245,7 @@ void store_ask(struct store *store, struct store_call *call,
 {
 	const char *text;
 	/* This client cannot fetch large values, so it writes none. */
-	const int error = encode_check(request, false, false, &text) ?:
+	const int error = encode_check(request, true, false, &text) ?:
 			  encode_uploads(request) ? -EMSGSIZE : 0;
 	struct paxos_call *encoded =
 		calloc(1, sizeof(*encoded) + (error ? 0 : encode_size(request)));
@@ -258,6 +258,8 @@ void store_ask(struct store *store, struct store_call *call,
 		encode(encoded, request);
 		encoded->main.header->nlmsg_type = fake.kv_family;
 	}
+	if (encoded->main.long_keys)
+		mnl_attr_put_u8(encoded->main.header, PAXOS_KV_A_LONG, 1);
 	/* With this time-out, a watch is answered even if it has no events. */
 	if (encoded->main.timeout)
 		set(encoded->main.timeout, &(uint32_t){ 1 });

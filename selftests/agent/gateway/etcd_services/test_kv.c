@@ -372,7 +372,7 @@ static void test_lost_group(void **state)
 /* No such key can exist, but a client may ask for one, or begin or end a range there. */
 static void test_keys_that_are_too_long(void **state)
 {
-	static char key[1100], end[1100];
+	static char key[PAXOS_KV_LONG_KEY_MAX + 76], end[PAXOS_KV_LONG_KEY_MAX + 76];
 	struct api_range_request range = { .count_only = true };
 	struct api_delete_range_request gone;
 
