@@ -526,6 +526,8 @@ static int read_file(struct config *config, const struct config *running,
 	int result;
 
 	memset(config, 0, sizeof(*config));
+	config->encryption = PAXOS_NL_ENCRYPTION_SEND;
+	config->encryption_auto = true;
 	config->interval = CONFIG_INTERVAL_DEFAULT;
 	config->adaptive = true;
 	config->threshold = CONFIG_THRESHOLD_DEFAULT;
@@ -576,6 +578,7 @@ void config_take(struct config *running, const struct config *config)
 	       sizeof(running->other_key));
 	running->two_keys = config->two_keys;
 	running->encryption = config->encryption;
+	running->encryption_auto = config->encryption_auto;
 	running->interval = config->interval;
 	running->adaptive = config->adaptive;
 	running->threshold = config->threshold;

@@ -77,6 +77,7 @@ struct config_member {
  * @other_key: the same of OtherKey and OtherKeyFile, if @two_keys
  * @two_keys: another key is accepted, too, while the group changes its key
  * @encryption: Encryption, enum paxos_nl_encryption
+ * @encryption_auto: there is no such line. @encryption is send, until the agent chooses
  * @self: Self, or the member whose address this host has; always one of @members
  * @durability: enum paxos_nl_durability
  * @q1: PrepareQuorum, 0: a majority
@@ -116,6 +117,7 @@ struct config {
 	uint8_t other_key[PAXOS_KEY_SIZE];
 	bool two_keys;
 	uint8_t encryption;
+	bool encryption_auto;
 	uint8_t self;
 	uint8_t durability;
 	uint8_t q1;

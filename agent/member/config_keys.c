@@ -127,6 +127,7 @@ static int set_encryption(struct parser *parser, const char *value)
 		parser->config->encryption = yes ? PAXOS_NL_ENCRYPTION_YES : PAXOS_NL_ENCRYPTION_NO;
 	else
 		return -1;
+	parser->config->encryption_auto = false;
 	return 0;
 }
 

@@ -251,6 +251,15 @@ groups:
           summary: A member is cut off, because only one side encrypts
           description: paxosctl status names the member and the remedy.
 
+      - alert: PaxosPlainTraffic
+        expr: paxos_warning{kind="plain_traffic"} == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Traffic between members may be unencrypted
+          description: paxosctl status names the member and the remedy.
+
       - alert: PaxosSecondHost
         expr: paxos_warning{kind="second_host"} == 1
         for: 1m

@@ -33,7 +33,7 @@ static void applied_fill(struct applied *applied, const struct config *config,
 	memcpy(applied->keys.key, config->key, PAXOS_KEY_SIZE);
 	memcpy(applied->keys.other_key, config->other_key, PAXOS_KEY_SIZE);
 	applied->keys.two_keys = config->two_keys;
-	applied->keys.encryption = config->encryption;
+	applied->keys.encryption = config->encryption_auto ? state->encryption : config->encryption;
 }
 
 /* Network namespaces may share /run, so the group's id is no name. */
@@ -159,12 +159,15 @@ void applied_hold(void)
 	    state.state != PAXOS_NL_STATE_RUNNING)
 		return;
 	applied_fill(&file, &process.config, &state);
+	process.config.encryption = file.keys.encryption;
 	unchecked = runtime_read(applied_name(name, FORCED), &forced, sizeof(forced)) &&
 		    !memcmp(&forced, &file, sizeof(file));
 	if (unchecked)
 		say_notice("paxosd force was run: %s is taken unchecked", agent.path);
 	if (runtime_read(applied_name(name, ""), &was, sizeof(was)) &&
 	    was.instance == state.instance) {
+		/* The default may have changed it since. */
+		was.keys.encryption = state.encryption;
 		hold_fixed(&was, &state);
 		if (!unchecked && is_in_contact(&state))
 			hold_reloadable(&was, &file);

@@ -269,7 +269,8 @@ static int ask_cipher(struct kernel *kernel, const struct config *config, bool e
 		nla_put_u32(request, PAXOS_A_GROUP, config->group);
 	if (kernel_call(kernel, request, REPLY_ONE, take_cipher, cipher))
 		return -1;
-	if (cipher->supported || config->encryption == PAXOS_NL_ENCRYPTION_NO)
+	if (cipher->supported || config->encryption == PAXOS_NL_ENCRYPTION_NO ||
+	    config->encryption_auto)
 		return 0;
 	kernel_set_failure(kernel, &(struct failure){ EOPNOTSUPP, CANNOT_ENCRYPT, "" });
 	return -1;
@@ -308,7 +309,7 @@ static struct nl_msg *add_request(struct kernel *kernel, const struct config *co
 	nla_put_u32(request, PAXOS_A_GROUP, config->group);
 	nla_put(request, PAXOS_A_CLUSTER, PAXOS_CLUSTER_SIZE, config->cluster);
 	put_key(request, config, cipher);
-	if (config->encryption)
+	if (cipher->supported)
 		nla_put_u8(request, PAXOS_A_ENCRYPTION, config->encryption);
 	nla_put_u8(request, PAXOS_A_SELF, config->self);
 	nla_put_u8(request, PAXOS_A_DURABILITY, config->durability);
@@ -385,7 +386,7 @@ int run_group_add(const struct arguments *arguments)
 	return result;
 }
 
-/* @mode: set Encryption, too. Otherwise the group keeps its own. */
+/* @mode: set Encryption, too, if the file has that line. Otherwise the group keeps its own. */
 static struct nl_msg *set_request(struct kernel *kernel, const struct config *config,
 				  const struct cipher *cipher, bool mode)
 {
@@ -395,7 +396,7 @@ static struct nl_msg *set_request(struct kernel *kernel, const struct config *co
 	nla_put_u32(request, PAXOS_A_GROUP, config->group);
 	if (cipher)
 		put_key(request, config, cipher);
-	if (cipher && cipher->supported && mode)
+	if (cipher && cipher->supported && mode && !config->encryption_auto)
 		nla_put_u8(request, PAXOS_A_ENCRYPTION, config->encryption);
 	put_settings(request, config);
 	for (i = 0; i < config->n_members; i++)

@@ -132,9 +132,13 @@ static void add_warnings(char line[LINE_SIZE],
 {
 	unsigned int i;
 
-	/* No user may make the check fail by filling its own quota. */
+	/*
+	 * No user may make the check fail by filling its own quota. Plain traffic lasts
+	 * until the end of a rolling upgrade, which may wait for this check after each host.
+	 */
 	for (i = 0; i < list->n; i++)
 		if (list->warnings[i].critical == critical && strcmp(list->warnings[i].kind, "quota") &&
+		    strcmp(list->warnings[i].kind, "plain_traffic") &&
 		    !warning_is_note(&list->warnings[i]))
 			add_problem(line, list->warnings[i].text);
 }

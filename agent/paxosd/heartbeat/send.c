@@ -96,8 +96,13 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 	memcpy(heartbeat.host.build, state->build, sizeof(state->build));
 	heartbeat.readiness = readiness_own(state);
 
-	/* While this host waits to be added, nobody knows it. */
+	/*
+	 * While this host waits to be added, nobody knows it. A member that it hears does,
+	 * and must learn if it sends plain traffic, or their kernels may never talk.
+	 */
 	if (!state->epoch)
+		set &= encryption_at_odds();
+	if (!set)
 		return;
 	/* Without its log it cannot vote: let the others count it as down. */
 	if (atomic_load(&storage.state.lost))

@@ -166,7 +166,7 @@ static int beat(struct heart *heart)
 	election_driver_look(&heart->driver, &state);
 	follow(heart, &state);
 	readiness_report(heart, &state);
-	encryption_watch(heart->suspected, agent_now());
+	encryption_watch(&state, heart->suspected, agent_now());
 	quiet_tell(quiet_look(&heart->quiet, &state, agent_now()));
 	successor_send(&heart->members, heart->suspected);
 	succeeded_send(&heart->members);
@@ -408,6 +408,27 @@ static bool change_keys(struct heart *heart, const struct config *next)
 	return false;
 }
 
+/* Without an Encryption line, the mode follows the members. A failure is retried. */
+static void choose_encryption(struct heart *heart)
+{
+	const struct group_state *state = &heart->driver.state;
+	const uint8_t was = process.config.encryption;
+	uint8_t mode;
+
+	if (!process.config.encryption_auto || !state->instance)
+		return;
+	mode = encryption_choose(state, heart->suspected);
+	if (mode == was)
+		return;
+	pthread_mutex_lock(&process.key_lock);
+	process.config.encryption = mode;
+	if (group_set(&netlinks.heart, &process.config))
+		process.config.encryption = was;
+	pthread_mutex_unlock(&process.key_lock);
+	take_keys(heart);
+	encryption_watch(state, heart->suspected, agent_now());
+}
+
 /* Have the kernel take what is new. False: it has the old keys and links. */
 static bool change_kernel(struct heart *heart)
 {
@@ -452,6 +473,8 @@ static void reload(struct heart *heart)
 	if (read(agent.reload, &count, sizeof(count)) < 0)
 		return;
 	transport.refusal[0] = '\0';
+	if (agent.fresh.encryption_auto)
+		agent.fresh.encryption = process.config.encryption;
 	if (change_kernel(heart))
 		take_config(heart);
 	/* The second link may have a new socket. */
@@ -545,6 +568,7 @@ static void loop(struct heart *heart)
 			level_driver_answer(&heart->level);
 		if (events[8].revents)
 			reload(heart);
+		choose_encryption(heart);
 		elect(heart);
 		replacement_driver_step(&heart->replacement, &heart->driver.state);
 		level_driver_step(&heart->level, &heart->members,

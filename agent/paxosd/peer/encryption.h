@@ -5,8 +5,8 @@
 /*
  * Changing Encryption while everything runs: first all hosts go to send, then all to yes,
  * or back the same way. Heartbeats tell each member's setting, so a reload that would cut
- * a member off is refused, and settings that do not fit are reported. All of this is the
- * heart thread's.
+ * a member off is refused, and settings that do not fit are reported. Without the line, the
+ * agent takes these steps itself: see ../README.md. All of this is the heart thread's.
  */
 
 #include "kernel/group.h"
@@ -28,8 +28,12 @@ struct encryption {
  */
 bool encryption_may_follow(const struct group_state *state,
 			   uint64_t suspected, uint8_t next, char *error, size_t size);
-/* Raise or clear WARNING_ENCRYPTION. */
-void encryption_watch(uint64_t suspected, uint64_t now);
+/* The mode that a host without an Encryption line should have next. */
+uint8_t encryption_choose(const struct group_state *state, uint64_t suspected);
+/* The members that encrypt while this host does not, by 1 << (id - 1). */
+uint64_t encryption_at_odds(void);
+/* Raise or clear WARNING_ENCRYPTION and WARNING_PLAIN_TRAFFIC. */
+void encryption_watch(const struct group_state *state, uint64_t suspected, uint64_t now);
 void encryption_list(struct control_encryption *list);
 
 #endif

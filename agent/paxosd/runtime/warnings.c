@@ -170,6 +170,10 @@ static const struct kind {
 		.name = "backup",
 		.over = "no backup is overdue any more",
 	},
+	[WARNING_PLAIN_TRAFFIC] = {
+		.name = "plain_traffic",
+		.over = "the warning about plain traffic no longer applies",
+	},
 };
 
 /* The heart thread takes this lock: hold it only to copy. */

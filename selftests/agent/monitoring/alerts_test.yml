@@ -705,6 +705,19 @@ tests:
         eval_time: 20m
         exp_samples: []
 
+  - name: a rolling upgrade has an hour to end plain traffic
+    interval: 1m
+    input_series:
+      - {series: 'paxos_warning{kind="plain_traffic"}', values: 1x70}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 55m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="PaxosPlainTraffic",kind="plain_traffic"}', value: 1}
+
   - name: a backup that is overdue after a boot has time to run
     interval: 1m
     input_series:

@@ -22,6 +22,7 @@ static int setup(void **state)
 	(void)state;
 	forget_agent();
 	memset(kernel.heard, 0xff, sizeof(kernel.heard));
+	kernel.knows_encryption = true;
 	process.config.self = 1;
 	process.config.timeout_max = 5000;
 	atomic_store(&transport.members, 0x3);
@@ -134,7 +135,7 @@ static const char *warning(uint8_t mode, int peer, bool suspected, uint64_t now)
 
 	process.config.encryption = mode;
 	hear(peer);
-	encryption_watch(suspected ? 0x2 : 0, now);
+	encryption_watch(&kernel, suspected ? 0x2 : 0, now);
 	warnings_list(&list);
 	return list.warnings[0].text;
 }
@@ -152,6 +153,57 @@ static void test_warnings(void **state)
 	assert_string_equal(warning(YES, UNHEARD, true, 2 * NOW), "");
 }
 
+static void test_the_default_follows_the_members(void **state)
+{
+	static const struct {
+		uint8_t now;
+		int third, second;
+		bool second_live;
+		uint8_t next;
+	} cases[] = {
+		{ NO, NO, NO, true, SEND },
+		{ NO, NO, UNHEARD, false, SEND },
+		{ NO, NO, UNHEARD, true, NO },
+		{ NO, YES, UNHEARD, true, SEND },
+		{ NO, SEND, YES, true, YES },
+		{ SEND, SEND, NO, false, SEND },
+		{ SEND, YES, UNHEARD, false, SEND },
+		{ SEND, SEND, SEND, false, YES },
+		{ YES, YES, UNHEARD, true, YES },
+		{ YES, YES, NO, true, SEND },
+		{ YES, YES, OLD_MODULE, true, SEND },
+		{ SEND, SEND, OLD_MODULE, true, NO },
+		{ SEND, OLD_MODULE, YES, false, NO },
+		{ SEND, OLD_MODULE, UNHEARD, true, SEND },
+	};
+
+	(void)state;
+	atomic_store(&transport.members, 0x7);
+	for (unsigned int i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		process.config.encryption = cases[i].now;
+		hear(cases[i].third);
+		transport.said[3] = transport.said[2];
+		hear(cases[i].second);
+		kernel.heard[2] = cases[i].second_live ? 0 : UINT32_MAX;
+		if (encryption_choose(&kernel, 0x2) != cases[i].next)
+			fail_msg("case %u", i);
+	}
+	hear(YES);
+	kernel.knows_encryption = false;
+	assert_int_equal(encryption_choose(&kernel, 0), NO);
+}
+
+static void test_the_default_warns_until_it_refuses_plain_traffic(void **state)
+{
+	(void)state;
+	process.config.encryption_auto = true;
+	assert_string_equal(warning(SEND, UNHEARD, false, NOW), "");
+	assert_non_null(strstr(warning(SEND, UNHEARD, true, NOW), "member 2 is not known to"));
+	assert_non_null(strstr(warning(SEND, NO, false, NOW), "member 2 does not encrypt"));
+	assert_non_null(strstr(warning(NO, OLD_MODULE, false, NOW), "module of member 2 cannot"));
+	assert_string_equal(warning(YES, UNHEARD, true, NOW), "");
+}
+
 #define TEST(name) cmocka_unit_test_setup(test_##name, setup)
 
 int main(void)
@@ -162,6 +214,8 @@ int main(void)
 		TEST(an_answer_stands_in_for_one_heartbeat),
 		TEST(reloads),
 		TEST(warnings),
+		TEST(the_default_follows_the_members),
+		TEST(the_default_warns_until_it_refuses_plain_traffic),
 	};
 
 	if (sodium_init() < 0)

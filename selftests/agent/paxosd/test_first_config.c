@@ -63,7 +63,7 @@ static void test_members(void **state)
 	assert_int_equal(config.n_members, 2);
 	assert_int_equal(config.log_space, 2ULL * PAXOS_NL_BYTES_MAX);
 	assert_released_keys();
-	assert_int_equal(config.encryption, PAXOS_NL_ENCRYPTION_NO);
+	assert_true(config.encryption_auto);
 	assert_string_equal(address_name(&config.members[0].address, name),
 			    "127.0.0.2:7400");
 	assert_string_equal(address_name(&config.members[1].address, name),

@@ -51,13 +51,17 @@ typedef __s32 s32;
 #define static_assert(test, ...)	_Static_assert(test, #test)
 #define BUILD_BUG_ON(test)		_Static_assert(!(test), #test)
 
-/* An option is on if it is defined as 1. */
+/*
+ * An option is on if it is defined as 1. The only one is the cipher, which a host may lack;
+ * #if takes that name as 0, so its code is always there.
+ */
+extern bool kernel_lacks_cipher;
 #define CONFIG_CRYPTO_LIB_CHACHA20POLY1305 1
 #define CONFIG_ON_1			0,
 #define CONFIG_SECOND(a, b, ...)	b
 #define CONFIG_PICK(comma)		CONFIG_SECOND(comma 1, 0)
 #define CONFIG_PASTE(value)		CONFIG_PICK(CONFIG_ON_##value)
-#define IS_ENABLED(option)		CONFIG_PASTE(option)
+#define IS_ENABLED(option)		(CONFIG_PASTE(option) && !kernel_lacks_cipher)
 
 #define THIS_MODULE		NULL
 #define module_init(function)	int MODULE_INIT(void); int MODULE_INIT(void) { return function(); }

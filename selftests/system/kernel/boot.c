@@ -4,6 +4,8 @@
 int paxos_module_init(void);
 int paxos_kv_module_init(void);
 
+bool kernel_lacks_cipher;
+
 static void module_load(const char *name, int (*init)(void))
 {
 	if (init())
@@ -26,6 +28,7 @@ void request_family(const char *name)
 
 static void kernel_boot(void)
 {
+	kernel_lacks_cipher = this_host->lacks_cipher;
 	system_dfl_wq = workqueue_new(0);
 	module_load("paxos", paxos_module_init);
 }

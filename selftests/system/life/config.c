@@ -94,6 +94,8 @@ void config_adjust(struct node *node)
 		config_set(node, "LogSpace", "16M");
 	if (settings.manual)
 		config_set(node, "AutoReplace", NULL);
+	if (settings.default_encryption)
+		config_set(node, "Encryption", NULL);
 }
 
 void config_derive(struct node *node, const struct node *from)

@@ -48,13 +48,14 @@ struct step {
  * @sizes are lines for [Group]. @think is a client's mean time between calls; 0: no clients.
  * So many large keys of @ballast make snapshots take their time. With @one_file, hosts have no
  * Self and run `paxosd setup`. @manual turns AutoReplace off.
+ * With @default_encryption, the files have no Encryption line.
  */
 extern struct settings {
 	unsigned int founders, invited;
 	const char *sizes;
 	uint64_t capacity, think;
 	unsigned int value_size, ballast;
-	bool one_file, manual;
+	bool one_file, manual, default_encryption;
 } settings;
 
 static inline uint64_t pick(struct step *step, uint64_t bound)

@@ -126,11 +126,10 @@ static bool runbook_change_key(struct step *step)
 
 static bool runbook_encryption(struct step *step)
 {
-	char *old = config_get(node_pick(step, VOTER, NULL), "Encryption");
+	static const char *const modes[] = { "no", "yes", NULL };
 
 	reload_all(step, "Encryption", "send", NULL);
-	reload_all(step, "Encryption", old[0] == 'y' ? "no" : "yes", NULL);
-	free(old);
+	reload_all(step, "Encryption", modes[pick(step, COUNT(modes))], NULL);
 	return true;
 }
 

@@ -28,6 +28,7 @@ struct kernel {
  * @allocation_one_in: how often a kernel allocation fails that may fail; 0: never
  * @fragmented: the kernel has no contiguous memory above 16 KiB
  * @paused_until: nothing runs on it before then
+ * @lacks_cipher: the next kernel that it boots cannot encrypt
  * @kernel: NULL while the power is off
  * @sockets: those that are bound, of all families
  */
@@ -40,7 +41,7 @@ struct host {
 	int64_t clock_offset;
 	uint64_t jitter;
 	unsigned int stall_one_in, allocation_one_in;
-	bool fragmented;
+	bool fragmented, lacks_cipher;
 	uint64_t paused_until;
 	struct disk *disk;
 	const struct kernel *kernel;

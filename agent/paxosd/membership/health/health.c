@@ -137,7 +137,8 @@ static void gather_warning(struct vitals *own)
 	enum warning_kind kind;
 	/* Every host finds these by itself. */
 	uint64_t shared = 1ULL << WARNING_SERVICE_DOWN | 1ULL << WARNING_NO_STANDBY |
-			  1ULL << WARNING_INERT | 1ULL << WARNING_COPY;
+			  1ULL << WARNING_INERT | 1ULL << WARNING_COPY |
+			  1ULL << WARNING_PLAIN_TRAFFIC;
 
 	for (enum fault fault = 0; fault < FAULTS; fault++)
 		shared |= 1ULL << warnings[fault];
