@@ -248,6 +248,50 @@ plain_datagrams_are_refused_and_the_status_says_so() {
 	table_of 1 | grep 'member 3 may have another Encryption'
 }
 
+by_default_the_links_show_nothing() {
+	local i
+	fresh_cluster 2 --set Election=no --set Encryption=
+	for i in 1 2; do
+		until_true is "$i" encrypted true
+		not says "$i" plain_traffic
+	done
+	listen_for 3
+	lead 1
+	write_markers 2
+	heard
+	grep -x 'datagram packet' "$work/heard"
+	not grep -v ' packet$' "$work/heard"
+}
+
+# Host 2 starts with a new kernel group, as after a reboot.
+the_default_follows_a_member_but_not_its_recording() {
+	set_key 2 Encryption no
+	cluster kill 2
+	cluster start 2
+	until_true is 1 kernel_encryption send
+	until_true on 2 paxosctl propose 'in clear'
+	table_of 1 | grep 'warning: this host accepts plain traffic, because member 2 does not'
+	cluster kill --agent 1
+	on 1 tape record 10.77.0.1 10.77.0.2 5 >"$work/tape"
+	cluster start 1
+	sed -i '/^Encryption/d' "$PAXOS_RUN/2.conf"
+	reload 2
+	until_true is 1 encrypted true
+	cluster kill --agent 1 2
+	cluster start 1
+	on 2 tape play 10.77.0.2 10.77.0.1 <"$work/tape"
+	reload 1
+	is 1 encrypted true
+}
+
+a_group_without_agents_encrypts_by_default() {
+	on 1 paxosctl group set -c "$PAXOS_RUN/1.conf"
+	is 1 kernel_encryption yes
+	on 2 paxosctl group del 1
+	on 2 paxosctl group add -c "$PAXOS_RUN/2.conf"
+	is 2 kernel_encryption send
+}
+
 run_tests \
 	the_kernel_and_libsodium_agree \
 	a_program_that_does_not_know_encryption_cannot_end_it \
@@ -258,4 +302,7 @@ run_tests \
 	a_running_cluster_turns_it_on_under_load \
 	with_it_they_show_none_even_while_the_key_changes \
 	the_kernel_answers_without_its_agent \
-	plain_datagrams_are_refused_and_the_status_says_so
+	plain_datagrams_are_refused_and_the_status_says_so \
+	by_default_the_links_show_nothing \
+	the_default_follows_a_member_but_not_its_recording \
+	a_group_without_agents_encrypts_by_default
