@@ -31,7 +31,7 @@ start_mute() {
 	spawn "$1" paxosd "$PAXOS_RUN/$1.conf" 2>"$work/mute"
 	until_true grep -q 'went back in time' "$work/mute"
 	cat "$work/mute" >&2
-	grep -q "member replace $1 NEW ADDRESS" "$work/mute"
+	grep -q 'or run paxosctl rejoin -c' "$work/mute"
 	wait "$!" || [ $? -eq 3 ]
 }
 

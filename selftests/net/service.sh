@@ -80,8 +80,7 @@ what_only_a_person_mends_ends_with_another_status_than_what_may_go_by() {
 # Without a leader, it gets none.
 waiting_for_a_generation_does_not_hold_up_the_boot() {
 	cluster down
-	cluster up 2 --durability memory --set AutoReplace=yes --set Election=no \
-		--set FeatureLevel=0
+	cluster up 2 --durability memory --set AutoReplace=yes --no-leader
 	cluster kill --agent 2
 	on 2 paxosctl group del 1
 	spawn 2 notified 300000 paxosd "$PAXOS_RUN/2.conf" >"$work/said"
