@@ -91,12 +91,12 @@ static void begin(const char *name, const char *opener, char closer)
 	levels[depth++] = (struct level){ .closer = closer };
 }
 
-void json_object(const char *name)
+void json_put_object(const char *name)
 {
 	begin(name, "{", '}');
 }
 
-void json_array(const char *name)
+void json_put_array(const char *name)
 {
 	begin(name, "[", ']');
 }
@@ -139,7 +139,7 @@ void json_bool(const char *name, bool truth)
 	write_plain(name, truth ? "true" : "false");
 }
 
-void json_null(const char *name)
+void json_put_null(const char *name)
 {
 	write_plain(name, "null");
 }
@@ -178,7 +178,7 @@ void json_bytes(const char *name, const void *bytes, size_t length)
 		abort();
 }
 
-void json_string(const char *name, const char *text)
+void json_put_string(const char *name, const char *text)
 {
 	json_bytes(name, text, strlen(text));
 }

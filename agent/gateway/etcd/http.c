@@ -45,13 +45,13 @@ static void write_error(struct buffer *out, enum grpc_status status,
 			unsigned int code, const char *text, bool in_stream)
 {
 	json_into(out);
-	json_object(NULL);
+	json_put_object(NULL);
 	if (in_stream) {
-		json_object("error");
+		json_put_object("error");
 		json_number("grpc_code", status);
 		json_number("http_code", code);
 		json_text("message", text, strlen(text));
-		json_string("http_status", http1_reason(code));
+		json_put_string("http_status", http1_reason(code));
 		json_end();
 	} else {
 		json_text("error", text, strlen(text));
@@ -82,7 +82,7 @@ static void encode(const struct method *method, const void *response, struct buf
 {
 	if (method->many_responses) {
 		json_into(out);
-		json_object(NULL);
+		json_put_object(NULL);
 		json_message("result", method->response, response);
 		json_end();
 	} else {

@@ -169,9 +169,9 @@ static void answer_health(struct probe *probe)
 	else if (probe->deaf)
 		strcpy(reason, "WATCH ERROR:" STORE_DEAF);
 	json_into(&body);
-	json_object(NULL);
-	json_string("health", *reason ? "false" : "true");
-	json_string("reason", reason);
+	json_put_object(NULL);
+	json_put_string("health", *reason ? "false" : "true");
+	json_put_string("reason", reason);
 	json_end();
 	if (!*reason)
 		json_chomp();

@@ -41,7 +41,7 @@ void change_settle(const struct asking *asking, uint64_t epoch)
 
 void change_json(const struct change *change)
 {
-	json_string("outcome", name_outcome(change->outcome));
+	json_put_string("outcome", name_outcome(change->outcome));
 	json_maybe("slot", change->slot);
 	json_maybe("epoch", change->epoch);
 	json_maybe("elapsed_ns", change->elapsed);

@@ -196,7 +196,7 @@ void json_maybe(const char *name, struct maybe number)
 	if (number.known)
 		json_number(name, number.value);
 	else
-		json_null(name);
+		json_put_null(name);
 }
 
 void table_cell(struct table *table, const char *format, ...)

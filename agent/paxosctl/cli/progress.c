@@ -38,10 +38,10 @@ void progress_print(const struct progress *progress)
 static void damage_json(const struct progress *progress)
 {
 	if (!progress->knows_damage) {
-		json_null("damage");
+		json_put_null("damage");
 		return;
 	}
-	json_object("damage");
+	json_put_object("damage");
 	json_number("found", progress->damage.found);
 	json_number("repaired", progress->damage.repaired);
 	json_end();
@@ -53,20 +53,20 @@ void progress_json(const struct progress *progress)
 	unsigned int i;
 
 	if (progress->knows_lifecycle)
-		json_string("lifecycle", progress->lifecycle.state);
+		json_put_string("lifecycle", progress->lifecycle.state);
 	else
-		json_null("lifecycle");
+		json_put_null("lifecycle");
 	damage_json(progress);
 	if (!progress->known) {
-		json_null("progress");
+		json_put_null("progress");
 		return;
 	}
-	json_array("progress");
+	json_put_array("progress");
 	for (i = 0; i < progress->list.n; i++) {
 		work = &progress->list.works[i];
-		json_object(NULL);
-		json_string("work", work->name);
-		json_string("unit", work->unit);
+		json_put_object(NULL);
+		json_put_string("work", work->name);
+		json_put_string("unit", work->unit);
 		json_number("done", work->done);
 		json_maybe("total", (struct maybe){ work->total, work->total });
 		json_end();

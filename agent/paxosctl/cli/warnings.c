@@ -100,12 +100,12 @@ static void json_judgement(const struct warnings *warnings)
 	json_maybe("survives", (struct maybe){ warnings->judged && health->survives >= 0,
 					       health->survives });
 	json_maybe("should_survive", (struct maybe){ warnings->judged, health->should_survive });
-	json_array("causes");
+	json_put_array("causes");
 	for (unsigned int i = 0; i < health->n_causes; i++) {
-		json_object(NULL);
-		json_string("kind", health->causes[i].kind);
+		json_put_object(NULL);
+		json_put_string("kind", health->causes[i].kind);
 		json_bool("fault", i < health->n_faults);
-		json_string("text", health->causes[i].text);
+		json_put_string("text", health->causes[i].text);
 		json_end();
 	}
 	json_end();
@@ -117,16 +117,16 @@ static void json_list(const struct warnings *warnings)
 	unsigned int i;
 
 	if (!warnings->known) {
-		json_null("warnings");
+		json_put_null("warnings");
 		return;
 	}
-	json_array("warnings");
+	json_put_array("warnings");
 	for (i = 0; i < warnings->list.n; i++) {
 		warning = &warnings->list.warnings[i];
-		json_object(NULL);
-		json_string("kind", warning->kind);
+		json_put_object(NULL);
+		json_put_string("kind", warning->kind);
 		json_bool("critical", warning->critical);
-		json_string("text", warning->text);
+		json_put_string("text", warning->text);
 		json_end();
 	}
 	json_end();

@@ -46,8 +46,8 @@ static bool is_leftover(const struct paxos_pair *pair, const struct inert *inert
 static void show(const char *kind, const char *name, const char *where)
 {
 	if (print_json) {
-		json_object(NULL);
-		json_string("kind", kind);
+		json_put_object(NULL);
+		json_put_string("kind", kind);
 		json_bytes("name", name, strlen(name));
 		json_bytes("where", where, strlen(where));
 		json_end();
@@ -251,7 +251,7 @@ int run_confirm(const struct arguments *arguments)
 	if (!result && inert.mod)
 		result = confirm(&store, &inert);
 	if (!result && print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("group", store.group);
 		json_bool("changed", inert.mod);
 		json_end();

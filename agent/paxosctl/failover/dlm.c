@@ -89,7 +89,7 @@ static void json_hosts(const char *name, uint64_t hosts)
 {
 	unsigned int i;
 
-	json_array(name);
+	json_put_array(name);
 	for (i = 0; i < PAXOS_NL_MEMBERS_MAX; i++)
 		if (hosts >> i & 1)
 			json_number(NULL, i + 1);
@@ -99,16 +99,16 @@ static void json_hosts(const char *name, uint64_t hosts)
 static void json_reason(const char *name, const char *why)
 {
 	if (why[0])
-		json_string(name, why);
+		json_put_string(name, why);
 	else
-		json_null(name);
+		json_put_null(name);
 }
 
 static void json_lockspace(const struct control_lockspace *ls)
 {
-	json_object(NULL);
+	json_put_object(NULL);
 	json_bytes("name", ls->name, strlen(ls->name));
-	json_string("state", state_of(ls));
+	json_put_string("state", state_of(ls));
 	json_hosts("members", ls->members);
 	json_hosts("dead", ls->lost);
 	json_number("generation", ls->generation);
@@ -118,7 +118,7 @@ static void json_lockspace(const struct control_lockspace *ls)
 	if (ls->why[0])
 		json_number("waits_ms", ls->since);
 	else
-		json_null("waits_ms");
+		json_put_null("waits_ms");
 	json_number("changes", ls->changes);
 	json_number("recoveries", ls->recoveries);
 	json_end();
@@ -130,15 +130,15 @@ static void print_as_json(uint32_t group, const char *reason,
 {
 	uint32_t i;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", group);
-	json_string("cluster", dlm->cluster);
+	json_put_string("cluster", dlm->cluster);
 	json_number("host", dlm->self);
 	json_bool("armed", dlm->armed);
 	json_number("lease_ms", dlm->lease);
 	json_reason("reason", reason);
 	json_reason("waits", dlm->why);
-	json_array("lockspaces");
+	json_put_array("lockspaces");
 	for (i = 0; i < dlm->n; i++)
 		json_lockspace(&lockspaces[i]);
 	json_end();

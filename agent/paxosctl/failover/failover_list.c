@@ -34,24 +34,24 @@ static const char *reason_of(const struct placement *service, uint8_t id)
 
 static void print_as_json(const struct placement *service)
 {
-	json_object(NULL);
-	json_string("service", service->name);
+	json_put_object(NULL);
+	json_put_string("service", service->name);
 	json_maybe("owner", (struct maybe){ service->owner, service->owner });
 	json_maybe("preferred", (struct maybe){ service->prefer, service->prefer });
-	json_array("hosts");
+	json_put_array("hosts");
 	for_each_host(id) {
 		const struct placement_host *host = &service->hosts[id];
 
 		if (!is_listed(service, id))
 			continue;
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("host", id);
-		json_string("name", host->report.name);
-		json_string("state", state_of(service, id));
-		json_string("reason", reason_of(service, id));
+		json_put_string("name", host->report.name);
+		json_put_string("state", state_of(service, id));
+		json_put_string("reason", reason_of(service, id));
 		json_bool("drained", placement_is_drained(service, id));
 		json_number("failures", host->failures);
-		json_string("last_failure", host->failure);
+		json_put_string("last_failure", host->failure);
 		json_end();
 	}
 	json_end();

@@ -129,20 +129,20 @@ static void json_hosts(const struct fence_view *view)
 {
 	unsigned int i;
 
-	json_array("hosts");
+	json_put_array("hosts");
 	for (i = 0; i < view->n; i++) {
 		const struct fence_host *host = &view->hosts[i].host;
 
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("host", host->id);
-		json_string("name", host->name);
-		json_string("state", states[view->hosts[i].state]);
+		json_put_string("name", host->name);
+		json_put_string("state", states[view->hosts[i].state]);
 		json_number("lease", view->hosts[i].lease);
 		json_number("lease_ms", host->lease_ms);
 		json_number("watchdog_ms", host->watchdog_ms);
 		json_bool("program", host->program);
 		json_number("disks", host->disks);
-		json_string("no_quorum", modes[host->mode]);
+		json_put_string("no_quorum", modes[host->mode]);
 		json_end();
 	}
 	json_end();
@@ -153,11 +153,11 @@ static void print_as_json(const struct fence_view *view)
 	struct fence_times times;
 
 	find_times(view, &times);
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", view->group);
 	json_bool("maintenance", view->maintenance);
 	if (view->inert.cause)
-		json_string("inert", view->inert.why);
+		json_put_string("inert", view->inert.why);
 	if (view->lease) {
 		json_number("lease", view->lease);
 		json_number("lease_ms", view->ttl);
@@ -168,14 +168,14 @@ static void print_as_json(const struct fence_view *view)
 		if (view->period)
 			json_number("took_ms", view->took);
 		else
-			json_null("took_ms");
+			json_put_null("took_ms");
 		json_number("watchdog_ms", view->watchdog);
 		json_number("keep_ms", times.keep);
 		json_number("stop_ms", times.stop);
 		json_number("restart_ms", times.restart);
 		json_number("reset_ms", times.reset);
 	} else {
-		json_null("lease");
+		json_put_null("lease");
 	}
 	json_hosts(view);
 	json_end();

@@ -56,10 +56,10 @@ static void print_mode(const struct fence_view *view)
 		      "off");
 		return;
 	}
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", view->group);
 	json_bool("maintenance", view->maintenance);
-	json_array("unconfirmed");
+	json_put_array("unconfirmed");
 	for (i = 0; i < view->n; i++)
 		if (lags(view, i))
 			json_number(NULL, view->hosts[i].host.id);

@@ -437,9 +437,9 @@ void volume_print_result(const char *name, bool open, bool changed)
 
 	snprintf(path, sizeof(path), MAPPER_DIRECTORY "%s", name);
 	if (print_json) {
-		json_object(NULL);
-		json_string("volume", name);
-		json_string("device", path);
+		json_put_object(NULL);
+		json_put_string("volume", name);
+		json_put_string("device", path);
 		json_bool("open", open);
 		json_bool("changed", changed);
 		json_end();
@@ -478,11 +478,11 @@ static void print_check(const struct opening *opening)
 	const char *uuid = *content->uuid ? content->uuid : content->table;
 
 	if (print_json) {
-		json_object(NULL);
-		json_string("volume", opening->name);
-		json_string("state", state);
-		json_string("disk", extent->disk);
-		json_string("uuid", uuid);
+		json_put_object(NULL);
+		json_put_string("volume", opening->name);
+		json_put_string("state", state);
+		json_put_string("disk", extent->disk);
+		json_put_string("uuid", uuid);
 		json_number("start", extent->start);
 		json_number("sectors", extent->sectors);
 		json_end();

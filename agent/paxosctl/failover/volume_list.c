@@ -115,9 +115,9 @@ static const char *state_of(const struct volume *volume)
 
 static void print_as_json(const struct volume *volume)
 {
-	json_object(NULL);
+	json_put_object(NULL);
 	json_bytes("volume", volume->name, strlen(volume->name));
-	json_string("state", state_of(volume));
+	json_put_string("state", state_of(volume));
 	json_maybe("host", (struct maybe){ volume->host, volume->host });
 	json_bytes("name", volume->holder, strlen(volume->holder));
 	json_maybe("since", (struct maybe){ volume->since, volume->since });

@@ -130,19 +130,19 @@ void entry_print_json(const struct entry *entry)
 	char *text = store_text(entry);
 	char ballot[BALLOT_SIZE];
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", entry->group);
 	json_number("slot", entry->slot);
-	json_string("ballot", print_ballot(ballot, entry->ballot));
-	json_string("kind", name_kind(entry->kind));
+	json_put_string("ballot", print_ballot(ballot, entry->ballot));
+	json_put_string("kind", name_kind(entry->kind));
 	json_number("origin", entry->origin);
 	json_number("incarnation", entry->incarnation);
 	json_number("seq", entry->seq);
 	json_bytes("value", entry->value, entry->length);
 	if (text)
-		json_string("kv", text);
+		json_put_string("kv", text);
 	else
-		json_null("kv");
+		json_put_null("kv");
 	json_end();
 	free(text);
 }

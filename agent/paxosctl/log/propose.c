@@ -96,17 +96,17 @@ static int print_outcome(uint32_t group, const struct outcome *outcome)
 	char text[DURATION_SIZE];
 
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("group", group);
-		json_string("outcome", name_outcome(outcome->outcome));
+		json_put_string("outcome", name_outcome(outcome->outcome));
 		json_maybe("slot", outcome->slot);
 		json_maybe("elapsed_ns", outcome->elapsed);
 		json_maybe("up", outcome->up);
 		json_maybe("needed", outcome->needed);
 		if (chosen)
-			json_null("reason");
+			json_put_null("reason");
 		else
-			json_string("reason", outcome->reason);
+			json_put_string("reason", outcome->reason);
 		json_end();
 	} else if (chosen) {
 		print("slot %" PRIu64 ", %s\n", outcome->slot.value,

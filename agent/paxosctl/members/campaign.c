@@ -44,14 +44,14 @@ static int report(const struct arguments *arguments,
 	print_ballot(ballot, view->ballot.value);
 	view_reason(view, reason);
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("group", view->id);
 		json_bool("leads", leads(view));
-		json_string("ballot", ballot);
+		json_put_string("ballot", ballot);
 		if (leads(view) || !*reason)
-			json_null("reason");
+			json_put_null("reason");
 		else
-			json_string("reason", reason);
+			json_put_string("reason", reason);
 		json_end();
 	} else if (leads(view)) {
 		print("member %u leads, ballot %s\n", view->self, ballot);
@@ -85,9 +85,9 @@ static int campaign(const struct arguments *arguments, struct kernel *kernel,
 		timeout = 0;
 	} else if (!listener) {
 		if (print_json) {
-			json_object(NULL);
+			json_put_object(NULL);
 			json_number("group", group);
-			json_string("done", "campaigns");
+			json_put_string("done", "campaigns");
 			json_end();
 		}
 		return EXIT_FINE;

@@ -26,8 +26,8 @@ int run_genkey(const struct arguments *arguments)
 	sodium_bin2base64(text, sizeof(text), key, sizeof(key),
 			  sodium_base64_VARIANT_ORIGINAL);
 	if (print_json) {
-		json_object(NULL);
-		json_string("key", text);
+		json_put_object(NULL);
+		json_put_string("key", text);
 		json_end();
 	} else {
 		print("%s\n", text);
@@ -47,8 +47,8 @@ int run_gencluster(const struct arguments *arguments)
 			     strerror(errno));
 	sodium_bin2hex(text, sizeof(text), cluster, sizeof(cluster));
 	if (print_json) {
-		json_object(NULL);
-		json_string("cluster", text);
+		json_put_object(NULL);
+		json_put_string("cluster", text);
 		json_end();
 	} else {
 		print("%s\n", text);

@@ -344,9 +344,9 @@ static struct nl_msg *start_request(struct kernel *kernel, uint32_t group)
 static int report(uint32_t group, const char *what)
 {
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("group", group);
-		json_string("done", what);
+		json_put_string("done", what);
 		json_end();
 	}
 	return EXIT_FINE;
@@ -470,20 +470,20 @@ int run_group_list(const struct arguments *arguments)
 	}
 	kernel_close(kernel);
 	if (print_json) {
-		json_object(NULL);
-		json_array("groups");
+		json_put_object(NULL);
+		json_put_array("groups");
 	}
 	for (i = 0; i < views.n; i++) {
 		view = &views.views[i];
 		if (print_json) {
-			json_object(NULL);
+			json_put_object(NULL);
 			json_number("group", view->id);
-			json_string("cluster", view->cluster);
+			json_put_string("cluster", view->cluster);
 			json_number("self", view->self);
 			json_number("members", view->n_members);
-			json_string("durability",
-				    name_durability(view->durability));
-			json_string("state", name_state(view->state));
+			json_put_string("durability",
+					name_durability(view->durability));
+			json_put_string("state", name_state(view->state));
 			json_end();
 		} else {
 			print("%u  cluster %s  member %u of %u  %s  %s\n",

@@ -61,9 +61,9 @@ static void json_key(const char *name, uint32_t key)
 
 	snprintf(text, sizeof(text), "%08" PRIx32, key);
 	if (key)
-		json_string(name, text);
+		json_put_string(name, text);
 	else
-		json_null(name);
+		json_put_null(name);
 }
 
 static void print_as_json(uint32_t group,
@@ -72,12 +72,12 @@ static void print_as_json(uint32_t group,
 	const struct control_group_key *member;
 	unsigned int i;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", group);
-	json_array("members");
+	json_put_array("members");
 	for (i = 0; i < answer->n; i++) {
 		member = &answer->members[i];
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("member", member->id);
 		json_bool("heard", member->heard);
 		json_key("uses", member->uses);

@@ -29,14 +29,14 @@ static void show_json(const struct group_view *view)
 	const struct member_view *member;
 	unsigned int i;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", view->id);
 	json_maybe("level", view->level);
 	json_maybe("all_know", known_to_all(view));
-	json_array("members");
+	json_put_array("members");
 	for (i = 0; i < view->n_members; i++) {
 		member = &view->members[i];
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("member", member->id);
 		view_json_build(member);
 		json_end();

@@ -123,10 +123,10 @@ static struct relay_request member_request(uint8_t id, uint8_t role,
 static void json_change(const struct asking *asking, uint8_t id,
 			const struct doing *doing, const struct change *change)
 {
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", asking->group);
 	json_number("member", id);
-	json_string("change", doing->done);
+	json_put_string("change", doing->done);
 	change_json(change);
 	json_end();
 }

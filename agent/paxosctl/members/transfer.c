@@ -22,11 +22,11 @@ static int report(const struct arguments *arguments,
 
 	print_ballot(ballot, view->ballot.value);
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("group", view->id);
 		json_number("leader", view->leader);
 		json_bool("transferred", view->leader == to);
-		json_string("ballot", ballot);
+		json_put_string("ballot", ballot);
 		json_end();
 	} else if (view->leader == to) {
 		print("member %u leads, ballot %s\n", to, ballot);

@@ -41,21 +41,21 @@ static void row_json(const struct bench *bench, const struct group_view *view,
 {
 	size_t i;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", view->id);
 	json_number("self", view->self);
 	json_maybe("leader", (struct maybe){ row->leader != 0, row->leader });
 	if (row->leader)
 		json_bool("leads", row->leader == view->self);
 	else
-		json_null("leads");
+		json_put_null("leads");
 	json_number("voters", view_voters(view));
-	json_string("durability", durability(view));
-	json_string("operation", bench_operation(row));
+	json_put_string("durability", durability(view));
+	json_put_string("operation", bench_operation(row));
 	json_number("size", bench->value.length);
 	json_number("parallel", row->parallel);
 	json_number("requests", row->done);
-	json_string("limit", row->limit);
+	json_put_string("limit", row->limit);
 	json_number("elapsed_ns", row->elapsed);
 	json_decimal("per_second", rate(row));
 	for (i = 0; i < PERCENTILES; i++)

@@ -184,14 +184,14 @@ static int check_group(const struct group_view *view)
 	const bool wrong = find_problems(view, text) || no_quorum;
 
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("group", view->id);
-		json_string("check", no_quorum ? "no quorum" :
-				     wrong ? "wrong" : "fine");
+		json_put_string("check", no_quorum ? "no quorum" :
+					 wrong ? "wrong" : "fine");
 		if (wrong)
-			json_string("reason", text);
+			json_put_string("reason", text);
 		else
-			json_null("reason");
+			json_put_null("reason");
 		warnings_json(&view->warnings);
 		json_end();
 	} else if (wrong) {

@@ -64,7 +64,7 @@ static void json_peer(const struct control_peer *peer)
 {
 	unsigned int i;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("member", peer->id);
 	json_bool("heard", peer->heard);
 	json_bool("suspected", peer->suspected);
@@ -82,7 +82,7 @@ static void json_peer(const struct control_peer *peer)
 	json_number("late_us", peer->agent_late);
 	json_number("applied", peer->applied);
 	json_number("epoch", peer->epoch);
-	json_array("gaps_us");
+	json_put_array("gaps_us");
 	for (i = 0; i < peer->n && i < CONTROL_GAPS; i++)
 		json_number(NULL, peer->gaps[i]);
 	json_end();
@@ -94,7 +94,7 @@ static void print_as_json(uint32_t group, const struct control_detector *answer)
 	const struct detector_settings *settings = &answer->settings;
 	unsigned int i;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", group);
 	json_bool("adaptive", settings->adaptive);
 	json_number("interval_us", settings->interval);
@@ -107,7 +107,7 @@ static void print_as_json(uint32_t group, const struct control_detector *answer)
 	json_number("late_us", answer->late);
 	json_number("kernel_silence_us", answer->kernel_silence);
 	json_number("penalty", answer->penalty);
-	json_array("peers");
+	json_put_array("peers");
 	for (i = 0; i < answer->n; i++)
 		json_peer(&answer->peers[i]);
 	json_end();

@@ -64,15 +64,15 @@ void encryption_json(const struct group_view *view)
 
 	json_bool("encrypted", all_have(view, PAXOS_NL_ENCRYPTION_YES));
 	json_bool("kernel_can_encrypt", view->encryption.known);
-	json_string("kernel_encryption", mode_name(view->encryption.value));
+	json_put_string("kernel_encryption", mode_name(view->encryption.value));
 	if (!agent->knows_encryption) {
-		json_null("agent_encryption");
-		json_null("plain_members");
-		json_null("plain_heartbeats");
+		json_put_null("agent_encryption");
+		json_put_null("plain_members");
+		json_put_null("plain_heartbeats");
 		return;
 	}
-	json_string("agent_encryption", mode_name(agent->encryption.mode));
-	json_array("plain_members");
+	json_put_string("agent_encryption", mode_name(agent->encryption.mode));
+	json_put_array("plain_members");
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (agent->encryption.plain >> (id - 1) & 1)
 			json_number(NULL, id);

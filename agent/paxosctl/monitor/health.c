@@ -29,18 +29,18 @@ static void json_health(const struct health *health, bool well)
 	const struct group_view *view = &health->view;
 	const struct outcome *outcome = &health->outcome;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", view->id);
 	json_bool("healthy", well);
-	json_string("outcome", name_outcome(outcome->outcome));
+	json_put_string("outcome", name_outcome(outcome->outcome));
 	if (well)
-		json_null("reason");
+		json_put_null("reason");
 	else
-		json_string("reason", health_problem(health));
+		json_put_string("reason", health_problem(health));
 	if (view->leader)
 		json_number("leader", view->leader);
 	else
-		json_null("leader");
+		json_put_null("leader");
 	json_number("voters", view_voters(view));
 	json_maybe("up", view->up);
 	json_number("needed", view_needed(view));

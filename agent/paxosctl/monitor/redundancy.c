@@ -46,14 +46,14 @@ static bool can_stop(const struct group_view *view, unsigned int id)
 		      reason ? "must not stop: " : "can stop", reason ?: "");
 		return !reason;
 	}
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", view->id);
 	json_number("member", id);
 	json_bool("can_stop", !reason);
 	if (reason)
-		json_string("reason", reason);
+		json_put_string("reason", reason);
 	else
-		json_null("reason");
+		json_put_null("reason");
 	json_end();
 	return !reason;
 }

@@ -129,15 +129,15 @@ static int take_statistics(struct nlmsghdr *message, void *arg)
 	unsigned int n;
 
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		if (statistics->group)
 			json_number("group", statistics->group);
 		else
-			json_null("group");
-		json_object("counters");
+			json_put_null("group");
+		json_put_object("counters");
 		print_counters(message, PAXOS_A_COUNTER, true, &table);
 		json_end();
-		json_object("drops");
+		json_put_object("drops");
 		/* Programs need the same keys every time. */
 		print_counters(message, PAXOS_A_DROP, true, &table);
 		json_end();
@@ -199,8 +199,8 @@ int run_stats(const struct arguments *arguments)
 	if (!kernel)
 		return EXIT_ERROR;
 	if (print_json) {
-		json_object(NULL);
-		json_array("groups");
+		json_put_object(NULL);
+		json_put_array("groups");
 	}
 	result = group ? print_group(kernel, &statistics, group) :
 			 print_all(kernel, &statistics);

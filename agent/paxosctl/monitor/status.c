@@ -428,9 +428,9 @@ static void json_ballot(const char *name, struct maybe ballot)
 	char text[BALLOT_SIZE];
 
 	if (ballot.value)
-		json_string(name, print_ballot(text, ballot.value));
+		json_put_string(name, print_ballot(text, ballot.value));
 	else
-		json_null(name);
+		json_put_null(name);
 }
 
 static void json_links(const struct member_view *member)
@@ -438,9 +438,9 @@ static void json_links(const struct member_view *member)
 	unsigned int link;
 
 	if (member->second[0])
-		json_string("second_address", member->second);
+		json_put_string("second_address", member->second);
 	else
-		json_null("second_address");
+		json_put_null("second_address");
 	json_maybe("link", member->link);
 	for (link = 1; link <= 2; link++) {
 		const char *name = link == 1 ? "link1_up" : "link2_up";
@@ -448,7 +448,7 @@ static void json_links(const struct member_view *member)
 		if (member->link.known)
 			json_bool(name, member->links_up >> (link - 1) & 1);
 		else
-			json_null(name);
+			json_put_null(name);
 	}
 }
 
@@ -457,27 +457,27 @@ void status_json_member(const struct group_view *view,
 {
 	bool self = member->id == view->self;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("member", member->id);
-	json_string("address", member->address);
-	json_string("role", name_role(member->role));
+	json_put_string("address", member->address);
+	json_put_string("role", name_role(member->role));
 	if (self)
 		json_bool("up", true);
 	else if (member->up.known)
 		json_bool("up", member->up.value);
 	else
-		json_null("up");
+		json_put_null("up");
 	json_maybe("heard_ms", member->heard);
 	json_maybe("agent_heard_ms", member->agent_heard);
 	if (member->suspected.known)
 		json_bool("suspected", member->suspected.value);
 	else
-		json_null("suspected");
+		json_put_null("suspected");
 	json_maybe("same_slot", member->same);
 	if (member->differs.value)
 		json_number("diverged_slot", member->differs.value);
 	else
-		json_null("diverged_slot");
+		json_put_null("diverged_slot");
 	json_maybe("other_key_ms", member->other_key);
 	json_maybe("other_mode_ms", member->other_mode);
 	json_maybe("path_bytes", member->path);
@@ -499,8 +499,8 @@ void status_json_member(const struct group_view *view,
 static void json_consumer(const struct group_view *view,
 			  const struct consumer_view *consumer)
 {
-	json_object(NULL);
-	json_string("consumer", consumer->name);
+	json_put_object(NULL);
+	json_put_string("consumer", consumer->name);
 	json_maybe("applied", consumer->applied);
 	json_maybe("lag", consumer_lag(view, consumer));
 	json_maybe("stalled_ms", consumer->stalled);
@@ -516,22 +516,22 @@ void status_print_json(const struct group_view *view)
 	char reason[VIEW_REASON_SIZE], instance[20], checksum[20];
 	unsigned int i;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", view->id);
-	json_string("cluster", view->cluster);
+	json_put_string("cluster", view->cluster);
 	json_number("self", view->self);
-	json_string("durability", name_durability(view->durability));
-	json_string("state", name_state(view->state));
-	json_string("phase", name_phase(view->phase));
-	json_string("wait", name_wait(view->wait));
+	json_put_string("durability", name_durability(view->durability));
+	json_put_string("state", name_state(view->state));
+	json_put_string("phase", name_phase(view->phase));
+	json_put_string("wait", name_wait(view->wait));
 	if (*view_reason(view, reason))
-		json_string("reason", reason);
+		json_put_string("reason", reason);
 	else
-		json_null("reason");
+		json_put_null("reason");
 	if (view->leader)
 		json_number("leader", view->leader);
 	else
-		json_null("leader");
+		json_put_null("leader");
 	json_ballot("ballot", view->ballot);
 	json_ballot("promised", view->promised);
 	json_maybe("epoch", view->epoch);
@@ -557,21 +557,21 @@ void status_print_json(const struct group_view *view)
 	json_maybe("snapshot", view->snapshot);
 	json_bool("log_unsaved", view->unsaved.known);
 	if (view->missing[0])
-		json_string("snapshot_lacks", view->missing);
+		json_put_string("snapshot_lacks", view->missing);
 	else
-		json_null("snapshot_lacks");
+		json_put_null("snapshot_lacks");
 	json_maybe("log_lacks_below", view->trimmed);
 	if (view->checksum.value) {
 		snprintf(checksum, sizeof(checksum), "%016" PRIx64,
 			 view->checksum.value);
-		json_string("checksum", checksum);
+		json_put_string("checksum", checksum);
 	} else {
-		json_null("checksum");
+		json_put_null("checksum");
 	}
 	json_maybe("diverged_slot", view->diverged);
 	json_bool("halted", view->halted);
 	json_maybe("forgot_record", view->forgot);
-	json_string("standing", standing_name(view_standing(view)));
+	json_put_string("standing", standing_name(view_standing(view)));
 	json_maybe("twin_ms", view->twin);
 	json_maybe("away_ms", view->away);
 	json_maybe("pending", view->pending);
@@ -582,14 +582,14 @@ void status_print_json(const struct group_view *view)
 	json_maybe("agent", view->agent);
 	snprintf(instance, sizeof(instance), "%016" PRIx64,
 		 view->instance.value);
-	json_string("instance", instance);
+	json_put_string("instance", instance);
 	json_maybe("incarnation", view->incarnation);
 	encryption_json(view);
-	json_array("members");
+	json_put_array("members");
 	for (i = 0; i < view->n_members; i++)
 		status_json_member(view, &view->members[i]);
 	json_end();
-	json_array("consumers");
+	json_put_array("consumers");
 	for (i = 0; i < view->n_consumers; i++)
 		json_consumer(view, &view->consumers[i]);
 	json_end();
@@ -629,8 +629,8 @@ static int print_views(const struct views *views)
 	unsigned int i;
 
 	if (print_json) {
-		json_object(NULL);
-		json_array("groups");
+		json_put_object(NULL);
+		json_put_array("groups");
 	} else if (!views->n) {
 		print("no group in this network namespace: start paxosd; on a new host, run paxosd setup first\n");
 	}

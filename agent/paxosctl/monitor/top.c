@@ -146,19 +146,19 @@ static void print_look_json(const struct top_sample *first,
 {
 	unsigned int i;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", now->view.id);
 	json_number("interval_ms", (now->at - before->at) / 1000000);
-	json_object("per_second");
+	json_put_object("per_second");
 	for (i = 0; i < RATES; i++)
 		json_decimal(rates[i].key, rate(before, now, rates[i].which));
 	json_end();
 	/* Entry i: less than 2^i us. */
-	json_array("latencies");
+	json_put_array("latencies");
 	for (i = 0; i < PAXOS_NL_LATENCIES; i++)
 		json_number(NULL, bucket(first, now, i));
 	json_end();
-	json_array("groups");
+	json_put_array("groups");
 	status_print_json(&now->view);
 	json_end();
 	json_end();

@@ -134,16 +134,16 @@ static void json_event(struct nlattr **attrs, const struct timespec *now)
 	char ballot[BALLOT_SIZE];
 	unsigned int member = member_of(attrs[PAXOS_A_MEMBER]);
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("time_ms", now->tv_sec * 1000ULL + now->tv_nsec / 1000000);
 	json_maybe("group", kernel_number(attrs[PAXOS_A_GROUP]));
-	json_string("event", name_event(kernel_number(attrs[PAXOS_A_EVENT]).value));
+	json_put_string("event", name_event(kernel_number(attrs[PAXOS_A_EVENT]).value));
 	if (attrs[PAXOS_A_LEADER])
 		json_number("leader", kernel_number(attrs[PAXOS_A_LEADER]).value);
 	if (attrs[PAXOS_A_BALLOT])
-		json_string("ballot",
-			    print_ballot(ballot,
-					 kernel_number(attrs[PAXOS_A_BALLOT]).value));
+		json_put_string("ballot",
+				print_ballot(ballot,
+					     kernel_number(attrs[PAXOS_A_BALLOT]).value));
 	if (attrs[PAXOS_A_EPOCH])
 		json_number("epoch", kernel_number(attrs[PAXOS_A_EPOCH]).value);
 	if (attrs[PAXOS_A_SLOT])

@@ -179,7 +179,7 @@ int check_key(const struct arguments *arguments, const char *key)
 void pair_print(const struct paxos_pair *pair)
 {
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_bytes("key", pair->key.at, pair->key.length);
 		json_bytes("value", pair->value.at, pair->value.length);
 		json_number("create", pair->create);

@@ -52,7 +52,7 @@ const struct option_spec kv_change_options[] = {
 static void print_changed(const struct paxos_result *changed, bool txn)
 {
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("revision", changed->revision);
 		if (txn)
 			json_bool("succeeded", changed->succeeded);
@@ -409,7 +409,7 @@ static bool print_lease(void *arg, const struct paxos_result *one)
 {
 	(void)arg;
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("lease", one->lease);
 		json_number("ttl_ms", one->ttl);
 		json_number("renewed", one->renewed);

@@ -23,12 +23,12 @@ static void take_json(void *context, const struct paxos_grant *grant)
 	const char *name = name_of(grant);
 
 	(void)context;
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number(grant->group ? "gid" : "uid", grant->id);
 	if (name)
-		json_string("name", name);
+		json_put_string("name", name);
 	else
-		json_null("name");
+		json_put_null("name");
 	json_bytes("prefix", grant->prefix.at, grant->prefix.length);
 	json_bool("write", grant->write);
 	json_maybe("quota", (struct maybe){ grant->write, grant->quota });

@@ -90,11 +90,11 @@ static const char *why(const struct control_held *held)
 static void json_answer(const struct answers *answers,
 			const struct control_held *held)
 {
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("member", held->member);
 	json_bool("voter", held->voter);
 	if (!is_answer(held)) {
-		json_string("error", why(held));
+		json_put_string("error", why(held));
 		json_end();
 		return;
 	}
@@ -117,12 +117,12 @@ static void json_answers(const struct answers *answers, const char *key,
 {
 	unsigned int i;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_bytes("key", key, strlen(key));
 	json_maybe("slot", (struct maybe){ slot, slot });
 	json_number("voters", answers->voters);
 	json_number("answered", answers->heard);
-	json_array("answers");
+	json_put_array("answers");
 	for (i = 0; i < answers->n; i++)
 		json_answer(answers, answers->of[i]);
 	json_end();

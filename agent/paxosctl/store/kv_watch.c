@@ -29,8 +29,8 @@ static void print_event(const struct paxos_pair *pair)
 	const bool put = pair->version;
 
 	if (print_json) {
-		json_object(NULL);
-		json_string("event", put ? "put" : "del");
+		json_put_object(NULL);
+		json_put_string("event", put ? "put" : "del");
 		json_number("revision", pair->mod);
 		json_bytes("key", pair->key.at, pair->key.length);
 		if (put)
@@ -161,7 +161,7 @@ static void print_status(const struct paxos_result *status)
 	const typeof(status->info) *info = &status->info;
 
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("revision", status->revision);
 		json_number("compacted", info->compacted);
 		json_number("used", info->used);

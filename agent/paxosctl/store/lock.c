@@ -289,7 +289,7 @@ static int show_winner(const struct store *store, const char *name)
 	if (!leader->n_pairs)
 		return wrong(store->arguments, "nobody was elected");
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_bytes("value", winner->value.at, winner->value.length);
 		json_number("token", winner->create);
 		json_end();

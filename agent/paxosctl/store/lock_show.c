@@ -86,18 +86,18 @@ static bool holds(const struct wanting *wanting, const struct wanted *wanted)
 
 static void show_json(const struct wanted *wanted, bool held)
 {
-	json_object(NULL);
+	json_put_object(NULL);
 	json_bool("held", held);
 	json_bool("shared", wanted->shared);
 	json_number("token", wanted->token);
 	if (*wanted->host) {
-		json_string("host", wanted->host);
+		json_put_string("host", wanted->host);
 		json_number("pid", wanted->pid);
 		json_number("since", wanted->since);
 	} else {
-		json_null("host");
-		json_null("pid");
-		json_null("since");
+		json_put_null("host");
+		json_put_null("pid");
+		json_put_null("since");
 	}
 	json_end();
 }

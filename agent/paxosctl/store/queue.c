@@ -71,8 +71,8 @@ int run_queue_push(const struct arguments *arguments)
 		complain("push it again with --id %s: it will be in the queue only once",
 			 id);
 	} else if (!result && print_json) {
-		json_object(NULL);
-		json_string("id", id);
+		json_put_object(NULL);
+		json_put_string("id", id);
 		json_bool("new", store.result->succeeded);
 		json_number("revision", store.result->revision);
 		json_end();
@@ -91,7 +91,7 @@ static void print_popped(const struct paxos_result *popped, bool raw)
 	char *id = text_escaped(key.at, key.length);
 
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_bytes("id", key.at, key.length);
 		json_number("token", popped->revision);
 		json_bytes("value", value.at, value.length);
@@ -173,8 +173,8 @@ static int use_claim(const struct arguments *arguments, struct paxos_request req
 	else
 		result = store_complain(&store, answer->error, answer->text);
 	if (!result && print_json) {
-		json_object(NULL);
-		json_string("id", request.id.at);
+		json_put_object(NULL);
+		json_put_string("id", request.id.at);
 		json_number("revision", answer->revision);
 		json_end();
 	}
@@ -231,7 +231,7 @@ int run_queue_retry(const struct arguments *arguments)
 		result = store_call(&store, &release);
 	}
 	if (print_json && (!result || done)) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("returned", done);
 		json_end();
 	} else if (!result || done) {

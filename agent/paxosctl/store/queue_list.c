@@ -15,7 +15,7 @@ int run_queue_len(const struct arguments *arguments)
 		.op = PAXOS_OP_LENGTH, .key = paxos_string(name),
 	});
 	if (!result && print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("items", store.result->count);
 		json_number("claimed", store.result->claimed);
 		json_end();
@@ -48,13 +48,13 @@ static int list_one(struct store *store, struct table *table, const char *name)
 		return result;
 	age = (struct maybe){ queue->pushed, now > queue->pushed ? now - queue->pushed : 0 };
 	if (print_json) {
-		json_object(NULL);
-		json_string("name", name);
+		json_put_object(NULL);
+		json_put_string("name", name);
 		json_number("items", queue->count);
 		json_number("claimed", queue->claimed);
 		json_number("delayed", queue->delayed);
 		json_number("dead", queue->dead);
-		json_string("oldest", queue->n_pairs ? queue->pairs->key.at : "");
+		json_put_string("oldest", queue->n_pairs ? queue->pairs->key.at : "");
 		json_maybe("age_s", age);
 		json_end();
 		return EXIT_FINE;

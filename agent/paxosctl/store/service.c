@@ -314,7 +314,7 @@ static void take_service(const struct paxos_pair *pair, void *arg)
 	if (!slash)
 		return;
 	if (print_json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_bytes("name", key, slash - key);
 		json_bytes("id", slash + 1, key + length - slash - 1);
 		json_bytes("address", pair->value.at, pair->value.length);

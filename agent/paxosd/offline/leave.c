@@ -208,10 +208,10 @@ int leave(const struct request *request)
 	    leave_clean_up(&group, name))
 		return -1;
 	if (request->json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("group", config->group);
 		json_number("member", config->self);
-		json_string("former", name);
+		json_put_string("former", name);
 		json_end();
 		return 0;
 	}

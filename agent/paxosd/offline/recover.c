@@ -403,17 +403,17 @@ static void print_json(const struct wal_recovery *done, bool before)
 			      ~member_bit(process.config.self);
 	uint8_t id;
 
-	json_object(NULL);
+	json_put_object(NULL);
 	json_number("group", process.config.group);
 	json_number("member", process.config.self);
-	json_string("done", before ? "before" : "now");
+	json_put_string("done", before ? "before" : "now");
 	json_number("time", le64toh(done->time));
-	json_string("former_cluster", wal_cluster_name(former, done->former));
-	json_string("cluster", wal_cluster_name(cluster, done->cluster));
+	json_put_string("former_cluster", wal_cluster_name(former, done->former));
+	json_put_string("cluster", wal_cluster_name(cluster, done->cluster));
 	json_number("commit", le64toh(done->commit));
 	json_number("decided", le64toh(done->decided));
 	json_number("missing", le64toh(done->missing));
-	json_array("gone");
+	json_put_array("gone");
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (gone & member_bit(id))
 			json_number(NULL, id);

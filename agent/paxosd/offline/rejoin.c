@@ -162,11 +162,11 @@ static void tell(const struct request *request, const char *former, bool before)
 
 	wal_cluster_name(cluster, config->cluster);
 	if (request->json) {
-		json_object(NULL);
+		json_put_object(NULL);
 		json_number("group", config->group);
 		json_number("member", config->self);
-		json_string("cluster", cluster);
-		json_string("done", before ? "before" : "now");
+		json_put_string("cluster", cluster);
+		json_put_string("done", before ? "before" : "now");
 		json_end();
 		return;
 	}

@@ -121,16 +121,16 @@ static void a_byte_is_escaped_alike_wherever_it_stands(void **state)
 static void json_is_json(void **state)
 {
 	(void)state;
-	json_object(NULL);
+	json_put_object(NULL);
 	/* U+009B would drive a terminal as ESC [ does */
-	json_string("a", "q\"b\\n\n\x7f\xc2\x9b\xc2\xa0");
+	json_put_string("a", "q\"b\\n\n\x7f\xc2\x9b\xc2\xa0");
 	json_bytes("value", "\xff\x00", 2);
-	json_array("list");
+	json_put_array("list");
 	json_signed(NULL, INT64_MIN);
 	json_signed(NULL, INT64_MAX);
 	json_number(NULL, 1ULL << 63);
 	json_number(NULL, UINT64_MAX);
-	json_object(NULL);
+	json_put_object(NULL);
 	json_end();
 	json_end();
 	json_maybe("no", (struct maybe){ false, 3 });

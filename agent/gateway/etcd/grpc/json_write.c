@@ -22,7 +22,7 @@ static void write_enum(const char *name, const struct field *field, int32_t valu
 	for (i = 0; i < value && field->names[i]; i++)
 		;
 	if (value >= 0 && field->names[i])
-		json_string(name, field->names[i]);
+		json_put_string(name, field->names[i]);
 	else
 		json_signed(name, value);
 }
@@ -67,7 +67,7 @@ static void write_list(const struct field *field, const struct list *list)
 	const size_t size = item_size(field);
 	size_t i;
 
-	json_array(field->name);
+	json_put_array(field->name);
 	for (i = 0; i < list->n; i++)
 		write_value(NULL, field, (const uint8_t *)list->items + i * size);
 	json_end();
@@ -79,7 +79,7 @@ void json_message(const char *name, const struct message *message, const void *f
 	const void *at;
 	unsigned int i;
 
-	json_object(name);
+	json_put_object(name);
 	for (i = 0; i < message->n_fields; i++) {
 		field = &message->fields[i];
 		at = (const uint8_t *)from + field->offset;
