@@ -28,8 +28,7 @@ a_restored_host_has_its_store_only_in_a_snapshot() {
 hosts_that_have_only_the_log_are_not_promoted() {
 	local i
 	for i in 2 3; do
-		until_true shell 1 "paxosd invite $CONF 10.77.0.$i >$(conf_of "$i")"
-		until_true shell "$i" "paxosd join --again $CONF"
+		set_up_new "$i" $((i - 1))
 		block_snapshots "$i"
 		start "$i"
 	done
@@ -85,27 +84,9 @@ it_leaves_when_the_others_have_the_store() {
 	until_true holds 3 later acknowledged
 }
 
-parallel_invitations_get_different_ids() {
-	local i id pids=()
-	cluster netem all delay 20ms
-	for i in 11 12 13 14; do
-		shell $((2 + i % 2)) "paxosd invite $CONF 10.77.0.$i" >"$work/$i.conf" &
-		pids+=($!)
-	done
-	for i in "${pids[@]}"; do
-		wait "$i"
-	done
-	until_true is_even 2 3
-	on 2 paxosctl member list | tee "$work/members"
-	for i in 11 12 13 14; do
-		id=$(sed -n 's/^Self = //p' "$work/$i.conf")
-		grep -E "^ *$id +10.77.0.$i:" "$work/members"
-		on 2 paxosctl member remove "$id"
-	done
-}
-
 of_parallel_additions_of_one_id_only_one_succeeds() {
 	local i added=0 pids=()
+	cluster netem all delay 20ms
 	for i in 11 12 13 14; do
 		spawn $((2 + i % 2)) paxosctl member add 20 "10.77.0.$i"
 		pids+=($!)
@@ -129,5 +110,4 @@ run_tests \
 	the_only_copy_cannot_leave_whoever_leads \
 	nor_while_nobody_knows_that_it_is_one \
 	it_leaves_when_the_others_have_the_store \
-	parallel_invitations_get_different_ids \
 	of_parallel_additions_of_one_id_only_one_succeeds

@@ -198,11 +198,10 @@ a_host_that_is_added_by_hand_is_not_promoted() {
 	wipe 3
 }
 
-a_host_is_invited_and_votes_when_it_has_caught_up() {
-	until_true shell 2 "paxosd invite $CONF 10.77.0.3 >$(conf_of 3)"
-	grep -x 'Self = 10' "$(conf_of 3)"
-	shell 1 "paxosd invite $CONF 10.77.0.3" | cmp - "$(conf_of 3)"
-	until_true join 3
+a_host_adds_itself_and_votes_when_it_has_caught_up() {
+	sed 's/^Self = .*/Self = 10/; /^\[Member\]/,$s/^Id = 3$/Id = 10/' \
+		"$(conf_of 1)" >"$(conf_of 3)"
+	shell 3 "paxosd setup $CONF"
 	start 3
 	until_true all_vote 3 4
 	until_true holds 3 key new
@@ -348,7 +347,7 @@ else
 		a_copy_on_another_machine_does_not_displace_the_original \
 		after_a_move_it_votes_and_the_original_does_not \
 		a_host_that_is_added_by_hand_is_not_promoted \
-		a_host_is_invited_and_votes_when_it_has_caught_up \
+		a_host_adds_itself_and_votes_when_it_has_caught_up \
 		a_removed_id_returns_through_a_leader_that_its_file_lacks \
 		an_armed_host_is_fenced_before_its_id_passes_on \
 		with_autoreplace_it_returns_by_itself \

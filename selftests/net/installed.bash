@@ -157,5 +157,12 @@ new_cluster() {
 	until_true decides 1
 }
 
+# set_up_new I FROM: host I gets the file of host FROM, with itself added as member I.
+set_up_new() {
+	sed -e '/^Self = /d' -e "/^Key = /a Self = $1" "$(conf_of "$2")" >"$(conf_of "$1")"
+	printf '\n[Member]\nId = %s\nAddress = 10.77.0.%s:7400\n' "$1" "$1" >>"$(conf_of "$1")"
+	shell "$1" "paxosd setup $CONF"
+}
+
 # holds I KEY VALUE
 holds() { [ "$(quietly_on "$1" paxosctl kv get "$2")" = "$2  $3" ]; }

@@ -44,8 +44,7 @@ a_cluster_grows_from_one_host() {
 	be_machine 1 1
 	new_cluster 1
 	for i in 2 3; do
-		until_true shell 1 "paxosd invite $CONF 10.77.0.$i >$(conf_of "$i")"
-		shell "$i" "paxosd join $CONF"
+		set_up_new "$i" $((i - 1))
 		start "$i"
 	done
 	until_true all_vote
@@ -168,14 +167,7 @@ the_former_address_of_a_member_is_free_for_another() {
 	start 2
 	until_true decides 2
 	at 2 10.77.0.1:7400
-	until_true shell 2 "umask 077; paxosd invite $CONF 10.77.0.1 >$work/invited"
-	grep -x 'Self = 4' "$work/invited"
-	paxosd --check "$work/invited"
-	shell 2 "paxosd invite $CONF 10.77.0.1" | grep -x 'Self = 4'
-	# Host 2 now has members 1 and 4 at one address.
-	shell 2 "paxosd invite $CONF 10.77.0.8 >$work/invited"
-	paxosd --check "$work/invited"
-	on 2 paxosctl member remove 5
+	until_true on 2 paxosctl member add 4 10.77.0.1:7400
 	on 2 paxosctl member remove 4
 	refused 1 'member 1 exists, with another address' on 2 paxosctl member add 1 10.77.0.1:7400
 }

@@ -54,7 +54,7 @@ static void test_a_host_with_a_new_id_replaces_its_former_one(void **state)
 	assert_int_equal(process.config.members[1].id, 2);
 }
 
-/* As after a recovery, when the same hosts were invited in another order. */
+/* As after a recovery, when the same hosts joined in another order. */
 static void test_hosts_may_have_swapped_their_ids(void **state)
 {
 	static const uint8_t ids[] = { 1, 3, 4, 5 };

@@ -103,7 +103,6 @@ what_prints_a_secret_makes_its_file_private() {
 	printed_privately /run/key paxosctl genkey
 	printed_privately /run/key.json paxosctl -j genkey
 	printed_privately /run/snapshot on 1 paxosctl snapshot save -
-	printed_privately /run/invitation on 1 paxosd invite /etc/paxos/1.conf 10.77.0.3
 	planted value cat /run/snapshot
 }
 

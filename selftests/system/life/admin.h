@@ -133,8 +133,8 @@ struct node *cluster_other(struct step *step, const struct node *node);
 bool cluster_heals_itself(void);
 /* paxosd setup, and the start of its agent. */
 void node_set_up(struct step *step, struct node *node);
-/* paxosd invite, paxosd join, and the start of its agent. */
-void node_invite(struct step *step, struct node *node);
+/* The same with an unused id, and the current file. */
+void node_set_up_new(struct step *step, struct node *node);
 void node_await_vote(struct node *node);
 /* paxosctl leave, until it succeeds. */
 void node_leave(struct step *step, struct node *node);

@@ -73,7 +73,7 @@ static void draw_settings(struct step *step)
 		settings.capacity = 32 << 20;
 	}
 	settings.founders = pick(step, 3) ? members : 1;
-	settings.invited = members - settings.founders;
+	settings.newcomers = members - settings.founders;
 	settings.think = ONE_OF(step, 100, 200, 400, 1500) * MILLISECOND;
 	settings.value_size = ONE_OF(step, 100, 3000, 3000, 20000);
 	settings.one_file = pick(step, 3);

@@ -51,7 +51,7 @@ struct step {
  * With @default_encryption, the files have no Encryption line.
  */
 extern struct settings {
-	unsigned int founders, invited;
+	unsigned int founders, newcomers;
 	const char *sizes;
 	uint64_t capacity, think;
 	unsigned int value_size, ballast;

@@ -201,24 +201,14 @@ void cluster_found(struct step *step)
 	else
 		founders_init(step, addresses);
 	cluster_await_level();
-	cluster_grow(step, settings.invited);
+	cluster_grow(step, settings.newcomers);
 }
 
-void node_invite(struct step *step, struct node *node)
+void node_set_up_new(struct step *step, struct node *node)
 {
-	const struct node *other;
-	char *self;
-
-	config_write(node, insist_elsewhere(step, node, "paxosd invite " CONFIG " %s",
-					    node_address(node))->out.text);
-	self = config_get(node, "Self");
-	for_each_member(other)
-		if (other->id == strtoul(self, NULL, 10) && other->role != LEAVING)
-			fail("host%u is invited with the id of host%u", NUMBER(node), NUMBER(other));
-	node_enter(node, strtoul(self, NULL, 10));
-	free(self);
-	insist(step, node, "paxosd join " CONFIG);
-	service_start(node);
+	node_enter(node, cluster_last_id + 1);
+	config_derive(node, cluster_other(step, node));
+	node_set_up(step, node);
 }
 
 /* With a new id. */
@@ -238,13 +228,7 @@ static void node_add(struct step *step, const struct node *node)
 
 static void node_join(struct step *step, struct node *node)
 {
-	if (settings.one_file) {
-		node_enter(node, cluster_last_id + 1);
-		config_derive(node, cluster_other(step, node));
-		node_set_up(step, node);
-	} else {
-		node_invite(step, node);
-	}
+	node_set_up_new(step, node);
 	node_await_vote(node);
 	node->role = VOTER;
 }

@@ -3,19 +3,8 @@
 
 #include "scenario.h"
 
-/* A removal whose outcome was unknown is repeated, and must not hit the newcomer. */
-SCENARIO(an_invitation_prefers_an_id_that_was_never_used)
-{
-	found(3, "");
-	node_retire(NODE(3));
-	ON(1, "paxosctl member remove 3");
-	invite(4);
-	run(NULL, NODE(1), "paxosctl member remove 3");
-	node_await_vote(NODE(4));
-}
-
 /* A command waits for its host's power, so the administrator must never choose the one that is off. */
-SCENARIO(a_host_is_invited_while_a_voter_is_off)
+SCENARIO(a_host_joins_while_a_voter_is_off)
 {
 	unsigned int tries;
 
@@ -23,7 +12,7 @@ SCENARIO(a_host_is_invited_while_a_voter_is_off)
 	power_off(3);
 	for (tries = 0; tries < 64; tries++)
 		CHECK(cluster_other(&calm, NODE(4)) != NODE(3));
-	invite(4);
+	join(4);
 	UNTIL(state(4, "commit"));
 	power_on(3);
 	check_fine();

@@ -219,14 +219,3 @@ SCENARIO(it_does_not_matter_when_it_learns_of_the_change)
 	} while (stopped);
 	CHECK(calls > 10);
 }
-
-SCENARIO(a_deposed_leader_does_not_invite_a_removed_member)
-{
-	static const char command[] = "paxosd invite " CONFIG " 10.77.0.6";
-
-	found(5, "");
-	REFUSED(0, "is member 6", 1, command);
-	CHECK(ends_with(ask_deposed_leader("paxosctl member remove 6", command), 0, "is member 7"));
-	REFUSED(0, "is member 7", 1, command);
-	REFUSED(0, "is member 7", 2, command);
-}

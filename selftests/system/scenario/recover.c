@@ -89,8 +89,8 @@ static struct inode *recover_alone(void)
 
 static void overwrite_is_repaired(struct inode *segment, const char *bytes, size_t size)
 {
-	invite(2);
-	invite(3);
+	join(2);
+	join(3);
 	check_fine();
 	fill(1, 10, 100);
 	power_off(1);
@@ -165,7 +165,7 @@ SCENARIO(a_snapshot_that_is_ahead_of_the_log_is_kept)
 	NODE(2)->role = SPARE;
 	recover_alone();
 	CHECK(!logged(1, "cannot be used"));
-	invite(3);
+	join(3);
 	check_fine();
 	power_off(1);
 	power_on(1);
@@ -187,7 +187,7 @@ static void age_alone(unsigned int values)
 static void keeps_the_key(void)
 {
 	ON(1, "paxosctl kv get key");
-	invite(2);
+	join(2);
 	check_fine();
 	ON(2, "paxosctl kv get key");
 }

@@ -187,13 +187,13 @@ static void change_mainboard(unsigned int host)
 SCENARIO(a_demoted_member_stays_so_after_a_new_mainboard)
 {
 	settle(3);
-	invite(4);
+	join(4);
 	check_fine();
 	change_mainboard(4);
 	CHECK(state(1, "voters") == 4);
 	ON(1, "paxosctl member demote 4");
 	change_mainboard(4);
-	CHECK(logged(4, "this host is generation") == 2);
+	CHECK(logged(4, "this host is generation") == 3);
 	CHECK(state(1, "voters") == 3);
 }
 
@@ -263,8 +263,8 @@ SCENARIO(after_staggered_backups_the_advice_names_recover_and_the_best_host)
 SCENARIO(the_first_host_gets_a_new_mainboard)
 {
 	settle(1);
-	invite(2);
-	invite(3);
+	join(2);
+	join(3);
 	check_fine();
 	task_sleep(5 * SECOND);
 	change_mainboard(1);
@@ -350,7 +350,7 @@ SCENARIO(a_founder_starts_over_after_all_other_hosts_have_got_new_ids)
 	for (host = 2; host <= 3; host++) {
 		insist(NULL, NODE(1), "paxosctl member remove %u", host);
 		node_retire(NODE(host));
-		invite(host);
+		join(host);
 		check_fine();
 		CHECK(NODE(host)->id > 3);
 	}
@@ -373,7 +373,7 @@ SCENARIO(a_repair_finds_members_that_neither_its_file_nor_its_log_knows)
 	for (host = 2; host <= 3; host++) {
 		insist(NULL, NODE(1), "paxosctl member remove %u", host);
 		node_retire(NODE(host));
-		invite(host);
+		join(host);
 		check_fine();
 	}
 	power_off(1);

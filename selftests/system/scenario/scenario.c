@@ -31,13 +31,13 @@ void found(unsigned int count, const char *lines)
 	lead(1);
 }
 
-void invite(unsigned int host)
+void join(unsigned int host)
 {
 	struct node *node = NODE(host);
 
 	node_switch_on(node);
-	node_invite(&calm, node);
 	node->role = VOTER;
+	node_set_up_new(&calm, node);
 }
 
 void lead(unsigned int host)

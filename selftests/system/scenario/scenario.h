@@ -53,8 +53,8 @@ extern struct step calm;
 
 /* Hosts 1 to @count found a cluster, with @lines added to the file of paxosd init. Host 1 leads. */
 void found(unsigned int count, const char *lines);
-/* Invite @host, and start it. */
-void invite(unsigned int host);
+/* Set up @host with an unused id, and start it. */
+void join(unsigned int host);
 void lead(unsigned int host);
 void power_off(unsigned int host);
 /* Returns when its agent is ready. */

@@ -53,7 +53,7 @@ SCENARIO(a_host_that_cannot_know_the_members_gives_no_advice)
 {
 	found(3, "");
 	power_off(3);
-	invite(4);
+	join(4);
 	UNTIL(state(4, "commit"));
 	cut(3, 1, TRAFFIC_ALL);
 	cut(3, 2, TRAFFIC_ALL);
@@ -78,7 +78,7 @@ static void interrupt_the_start(unsigned int host)
 SCENARIO(the_file_may_be_updated_after_a_failed_start)
 {
 	found(2, "");
-	invite(3);
+	join(3);
 	check_fine();
 	interrupt_the_start(2);
 	config_derive(NODE(2), NODE(2));
@@ -137,8 +137,8 @@ SCENARIO(the_first_host_repairs_the_segment_that_added_all_others)
 	found(1, "");
 	node_reboot(NODE(1));
 	check_fine();
-	invite(2);
-	invite(3);
+	join(2);
+	join(3);
 	check_fine();
 	fill(1, 10, 100);
 	task_sleep(5 * SECOND);
@@ -197,8 +197,8 @@ SCENARIO(a_second_history_is_not_repaired_from_the_first)
 {
 	found(1, "");
 	fill(1, 10, 100);
-	invite(2);
-	invite(3);
+	join(2);
+	join(3);
 	check_fine();
 	service_stop(NODE(1));
 	cut(1, 2, TRAFFIC_ALL);

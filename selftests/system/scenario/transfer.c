@@ -96,7 +96,7 @@ SCENARIO(a_new_member_catches_up_under_full_load)
 	task_sleep(4 * SECOND);
 	/* About 40 writes, of more than 128 KiB each. */
 	CHECK(state(1, "commit") - before > 40 * 40);
-	invite(2);
+	join(2);
 	for (unsigned int seconds = 0; state(1, "voters") < 2; seconds++) {
 		CHECK(seconds < 60);
 		task_sleep(SECOND);

@@ -99,7 +99,7 @@ SCENARIO(a_host_that_joins_begins_where_the_others_do)
 
 	found(3, SETTINGS);
 	fill(1, FILL, LENGTH);
-	invite(4);
+	join(4);
 	node_await_vote(NODE(4));
 	begins = state(4, "log_first");
 	CHECK(begins > 1 && logged(4, "will never know earlier ones"));
@@ -119,7 +119,7 @@ SCENARIO(a_host_that_joins_may_have_less_space_than_the_log_takes)
 	ON(1, "paxosctl kv put key value");
 	fill(1, FILL, LENGTH);
 	hosts[2].disk->capacity = 8 << 20;
-	invite(2);
+	join(2);
 	node_await_vote(NODE(2));
 	CHECK(ends_with(run(NULL, NODE(2), "paxosctl kv get key"), 0, "value"));
 }
