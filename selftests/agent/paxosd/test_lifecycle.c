@@ -99,10 +99,25 @@ static void no_combination_of_facts_breaks_a_rule(void **state)
 	assert_int_equal(seen, (2U << ACTION_WAIVE) - 1);
 }
 
+static void a_host_waits_for_a_group_without_generations(void **state)
+{
+	struct lifecycle_facts facts = {
+		.automatic = true, .asked = true, .answer = CLAIM_TOO_OLD, .repair = LOG_HOPELESS,
+	};
+
+	(void)state;
+	for (enum lifecycle_cause cause = 0; cause <= CAUSE_OTHER_MACHINE; cause++) {
+		facts.causes[cause] = true;
+		assert_int_equal(lifecycle_decide(&facts).action, ACTION_WAIT);
+		facts.causes[cause] = false;
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(no_combination_of_facts_breaks_a_rule),
+		cmocka_unit_test(a_host_waits_for_a_group_without_generations),
 	};
 
 	return cmocka_run_group_tests_name("lifecycle", tests, NULL, NULL);
