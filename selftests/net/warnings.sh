@@ -100,7 +100,11 @@ a_stopped_agent_is_not_fine_and_does_not_hang_the_status() {
 member_ids_warn_also_after_a_reboot() {
 	local id text='81 % of the member ids are used .52 of 64.*remove members'
 	for id in {2..52}; do ctl member add -t 60s "$id" "10.77.0.$id:7400" >/dev/null; done
-	warns member_ids "$text"
+	# No host runs these learners, which the check reports first.
+	until_true refused 1 "; $text" nobody status --check
+	until_true refused 0 "^  warning: $text" nobody status
+	until_true metric warning 1 ',kind="member_ids"'
+	until_true logged_once "warning: $text"
 	metric member_ids 52
 	cluster kill 1
 	cluster start 1
