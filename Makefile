@@ -138,8 +138,8 @@ help:
 ##                   needs micromamba
 ## check-kubernetes  Kubernetes's control plane and storage tests on paxos-etcd;
 ##                   needs micromamba
-## check-upgrade     three that get this build after released ones, under load
-## check-releases    the programs of each release on today's modules, the reverse, and
+## check-upgrade     three that get this build after the last release, under load
+## check-releases    the last release's programs on today's modules, the reverse, and
 ##                   its kernel consumers with today's headers
 ## check-deb         builds the packages in several ways, and compares and checks them
 ## check-debian      the packages in complete Debian 12 and 13, installed, updated and

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Every command and daemon of one build, on the modules of another. Hosts start with the
-# build of the modules, and then get the other programs as from `apt install`.
+# released programs, and then get PROGRAMS as from `apt install`.
 #
-# usage: commands.sh PROGRAMS MODULES     (`guest` runs it)
+# usage: commands.sh today|released     the PROGRAMS; `guest` runs it
 
 : "${PAXOS_SHARE:?this replaces programs and state; use selftests/cluster/released/run}"
 # shellcheck source=../../net/lib.sh
@@ -13,41 +13,9 @@
 . "$top/selftests/net/counted.bash"
 . "${BASH_SOURCE[0]%/*}/gateways.bash"
 
-shopt -s extglob
-programs=$1 modules=$2
+programs=$1
 T=--timeout=${PATIENCE}s
 TTL=--ttl=600s
-
-# refusal FEATURE: what this pair says instead of offering FEATURE. Everything that
-# is not listed here must work.
-refusal() {
-	case $programs:$modules:$1 in
-	# The programs of 571c539 lack these,
-	571c539:*:@(check|show|range|lease-id)) echo 'unknown option' ;;
-	571c539:*:@(keys|levels|agree|list|gencluster|fence|dlm)) echo 'unknown subcommand' ;;
-	571c539:*:init) echo 'usage' ;;
-	@(571c539|444919a):*:maintenance) echo 'unknown subcommand' ;;
-	@(571c539|444919a|1e1d7c9):*:@(bench|grants|trust|volume|volume-open)) echo 'unknown subcommand' ;;
-	!(158e80b|today):*:before-shutdown) echo 'unknown subcommand' ;;
-	@(dc04019|158e80b|today):*:trust) echo 'no state on this member waits' ;;
-	# and its modules these.
-	*:571c539:levels) echo '(knows no|does not support) feature levels' ;;
-	!(571c539|444919a):571c539:@(agree|range|lease-id|fence|paxos-@(dlm|etcd|zookeeper|consul)))
-		echo 'module is too old for this' ;;
-	@(dc04019|158e80b|today):@(571c539|444919a|1e1d7c9):@(grants|volume-open))
-		echo 'module is too old for this' ;;
-	today:!(today):lend) echo 'module is too old for this' ;;
-	444919a:571c539:@(agree|lease-id)) echo '(Unknown|Unsupported) attribute' ;;
-	444919a:571c539:range) echo 'integer out of range' ;;
-	444919a:571c539:@(fence|paxos-dlm|etcd-range)) echo 'not supported' ;;
-	*:@(571c539|444919a):maintenance) echo 'needs feature level 3' ;;
-	*:@(571c539|444919a):paxos-@(zookeeper|consul)) echo 'needs feature level 4' ;;
-	# Only later agents pass commands on to the leader.
-	@(571c539|444919a):*:relay) echo 'member 1 leads' ;;
-	# A bug of 444919a.
-	444919a:571c539:lock) echo 'integer out of range' ;;
-	esac
-}
 
 # --- Builds -----------------------------------------------------------------
 
@@ -55,8 +23,6 @@ install_programs() {
 	rm -f "$top"/build/paxos*
 	ln -s "$PAXOS_SHARE/$1"/programs/* "$top/build"
 }
-
-since_1_6() { [[ $programs == @(158e80b|today) ]]; }
 
 tried() { echo "$* " >>"$work/tried"; }
 # ctl I WORD...: paxosctl on host I.
@@ -70,16 +36,6 @@ prints() {
 	out=$(ctl "${@:2}") || wrong "it failed: $out" || return
 	[[ $out =~ $1 ]] || wrong "it should print '$1': $out"
 }
-# offers FEATURE PATTERN I WORD...: the same, unless a refusal is expected.
-offers() {
-	local why
-	why=$(refusal "$1")
-	if [ -n "$why" ]; then
-		refused 1 "$why" ctl "${@:3}"
-	else
-		prints "${@:2}"
-	fi
-}
 # background FILE I WORD...: a command that does not end by itself.
 background() {
 	tried "${@:3}"
@@ -87,7 +43,6 @@ background() {
 }
 # daemon NAME LINE...: start it on host 1 with this configuration.
 daemon() {
-	[ -e "$top/build/$1" ] || skip "$programs has no $1"
 	tried "$1"
 	printf '%s\n' "${@:2}" >"$work/$1.conf"
 	"$1" --check "$work/$1.conf"
@@ -99,7 +54,7 @@ has_said() { grep -E "$1" "$work/said" >&2 || wrong "$(<"$work/said")"; }
 
 ask_agents() {
 	prints leader 1 status
-	until_true offers check fine 1 status --check
+	until_true prints fine 1 status --check
 	prints . 2 health "$T"
 	prints PHI 1 detector
 	prints before 2 kv get "$T" --quorum kept
@@ -110,7 +65,7 @@ ask_agents() {
 
 # Where a filesystem uses the DLM, the package does not restart them.
 the_tool_works_with_the_agents_that_still_run() {
-	install_programs "$modules"
+	install_programs released
 	cluster up 2 --minimal --set Election=no
 	lead 1
 	on 1 paxosctl kv put "$T" kept before
@@ -125,7 +80,9 @@ new_agents_take_over() {
 	cluster start 1 2
 	until_true ctl 1 campaign --wait
 	ask_agents
-	offers keys USES 1 keys
+	prints USES 1 keys
+	[ "$programs" = today ] || until_true ctl 1 level "$T" 6
+	until_true prints 'feature level [6-9]' 1 level
 }
 
 is_watched() { ctl 2 propose "$T" hello && grep hello "$work/events"; }
@@ -143,8 +100,8 @@ the_log_is_written_and_read() {
 
 the_store_is_used() {
 	local lease
-	offers trust 'will reload' 2 trust
-	offers bench 'get +4 +8 ' 2 bench "$T" -n 8 -p 4 -d 60s
+	refused 1 'no state on this member waits' ctl 2 trust
+	prints 'get +4 +8 ' 2 bench "$T" -n 8 -p 4 -d 60s
 	lease=$(field lease "$(ctl 1 kv lease grant "$T" -j 600s)")
 	ctl 2 kv put "$T" -l "$lease" a one
 	ctl 1 kv lease keep "$T" "$lease"
@@ -159,17 +116,16 @@ the_store_is_used() {
 	ctl 1 kv history "$T" all
 	ctl 1 kv limit "$T" 32M
 	prints 33554432 1 kv status
-	offers grants '^$' 1 kv grants
+	prints '^$' 1 kv grants
 }
 
 locks_are_held() {
-	offers lock 'PAXOS_TOKEN=[1-9]' 1 lock "$TTL" door -- env
-	offers lock inner 2 lock "$TTL" -s door -- \
+	prints 'PAXOS_TOKEN=[1-9]' 1 lock "$TTL" door -- env
+	prints inner 2 lock "$TTL" -s door -- \
 		paxosctl lock "$TTL" -s door -- echo inner
-	offers lock '^me  token' 2 elect "$TTL" -v me office -- \
+	prints '^me  token' 2 elect "$TTL" -v me office -- \
 		paxosctl elect office --show
-	[ -z "$(refusal lock)" ] || return 0
-	offers show holds 1 lock "$TTL" door -- paxosctl lock door --show
+	prints holds 1 lock "$TTL" door -- paxosctl lock door --show
 	refused 1 others ctl 1 lock "$TTL" door -- \
 		paxosctl lock "$TTL" -t 1ms door -- true
 }
@@ -179,15 +135,15 @@ queues_and_services_are_used() {
 	ctl 1 queue push "$T" jobs item
 	prints '^1' 2 queue len "$T" jobs
 	read -r id token _ < <(ctl 2 queue pop "$T" "$TTL" jobs)
-	if since_1_6; then
-		prints 'jobs +1 +1 ' 1 queue list "$T" jobs
-		ctl 1 queue extend "$T" jobs "$id" "$token"
-		ctl 1 queue release "$T" jobs "$id" "$token"
-		prints ': 0$' 1 queue retry "$T" jobs
-		refused 1 'too old|feature level 6' ctl 1 queue work "$T" jobs -- true
-		read -r id token _ < <(ctl 2 queue pop "$T" "$TTL" jobs)
-	fi
+	prints 'jobs +1 +1 ' 1 queue list "$T" jobs
+	ctl 1 queue extend "$T" jobs "$id" "$token"
+	ctl 1 queue release "$T" jobs "$id" "$token"
+	prints ': 0$' 1 queue retry "$T" jobs
+	read -r id token _ < <(ctl 2 queue pop "$T" "$TTL" jobs)
 	ctl 1 queue ack "$T" jobs "$id" "$token"
+	ctl 1 queue push "$T" jobs another
+	background worker 1 queue work jobs -- true
+	until_true prints '^0' 2 queue len "$T" jobs
 	background service 1 service register "$T" "$TTL" --id one web here
 	until_true prints 'web  one  here' 2 service list
 	stop_spawned
@@ -195,14 +151,9 @@ queues_and_services_are_used() {
 		service watch -r "$token" -n 2
 }
 
-the_feature_level_is_raised() {
-	offers levels 'feature level 0' 1 level
-	until_true offers agree 'level 2' 1 level "$T" 2
-	offers range '1 deleted' 1 kv del "$T" b --to c
-	offers lease-id 9223372036854775815 1 kv lease grant "$T" --id 7 600s
-	offers lock held 1 lock "$TTL" door -- echo held
-	[[ $programs:$modules != *@(571c539|444919a)* ]] || return 0
-	until_true prints 'level 4' 1 level "$T" 4
+ranges_lease_ids_and_large_values_are_used() {
+	prints '1 deleted' 1 kv del "$T" b --to c
+	prints 9223372036854775815 1 kv lease grant "$T" --id 7 600s
 	seq 20000 >"$work/large"
 	ctl 1 kv put "$T" large -f "$work/large"
 	ctl 2 kv get "$T" --raw large | cmp - "$work/large"
@@ -222,26 +173,18 @@ answers() { refused 0 "$1" etcd "$2" "$3"; }
 # It uses the module only through a gateway, and the guest has no etcd.
 verifies() {
 	local out url=http://127.0.0.1:2379
-	[ -e "$top/build/paxos-etcd-migrate" ] || return 0
 	tried paxos-etcd-migrate
 	out=$(on 1 paxos-etcd-migrate verify --endpoints "$url" "$url" 2>&1) || out+=" (status $?)"
 	[[ $out =~ $1 ]] || wrong "it should print '$1': $out"
 }
 
 the_etcd_gateway_serves() {
-	local why lease
+	local lease
 	daemon paxos-etcd 'Listen = 127.0.0.1:2379'
-	why=$(refusal paxos-etcd)
-	until_true has_said "${why:-serving}"
-	if [ -n "$why" ]; then
-		verifies '127.0.0.1:2379.*status 1'
-		return
-	fi
+	until_true has_said serving
 	answers '200 OK' kv/put '{"key":"YQ==","value":"Yg=="}'
 	verifies 'reading leases.*belong to the same cluster'
-	why=$(refusal etcd-range)
-	answers "${why:-Yg==}" kv/range '{"key":"YQ=="}'
-	[ -z "$why" ] || return 0
+	answers Yg== kv/range '{"key":"YQ=="}'
 	answers '"deleted":"1"' kv/deleterange '{"key":"YQ==","range_end":"eg=="}'
 	lease=$(field ID "$(etcd lease/grant '{"TTL":600}')")
 	answers '"TTL":"600"' lease/keepalive "{\"ID\":$lease}"
@@ -257,70 +200,58 @@ replays() { printf '> %s\n' "${@:3}" | refused 0 "$1" replay "$2"; }
 
 # The guest has no ZooKeeper, but the import checks the store before it looks for one.
 the_ZooKeeper_gateway_serves() {
-	local why
 	daemon paxos-zookeeper 'Listen = 127.0.0.1:2181'
-	why=$(refusal paxos-zookeeper)
-	until_true has_said "${why:-serving}"
-	[ -n "$why" ] || replays "^/a/0000000000 'two'" zookeeper open \
+	until_true has_said serving
+	replays "^/a/0000000000 'two'" zookeeper open \
 		'create /a persistent one' 'create /a/ ephemeral-sequential two' 'tree /a' close
 	tried paxos-zookeeper-import
-	refused 1 "${why:-already has nodes}" on 1 paxos-zookeeper-import \
+	refused 1 'already has nodes' on 1 paxos-zookeeper-import \
 		-c "$work/paxos-zookeeper.conf" 127.0.0.1:2181
 	stop_spawned
 }
 
 # Its probe never talks to the module.
 the_Consul_gateway_serves() {
-	local why
 	daemon paxos-consul 'Listen = 127.0.0.1:8500'
-	why=$(refusal paxos-consul)
-	until_true has_said "${why:-serving}"
-	if [ -z "$why" ]; then
-		replays '"Value": "one"' consul 'PUT /v1/kv/a one' 'GET /v1/kv/a'
-		replays '"ServiceName": "web"' consul \
-			'PUT /v1/agent/service/register {"Name": "web"}' 'GET /v1/catalog/service/web'
-	fi
+	until_true has_said serving
+	replays '"Value": "one"' consul 'PUT /v1/kv/a one' 'GET /v1/kv/a'
+	replays '"ServiceName": "web"' consul \
+		'PUT /v1/agent/service/register {"Name": "web"}' 'GET /v1/catalog/service/web'
 	tried paxos-consul-probe
 	stop_spawned
 }
 
 # It joins no lockspace, so it is never armed: the hosts share a kernel.
 the_DLM_daemon_gets_its_lease() {
-	local why
-	offers fence 'has no lease' 1 fence "$T"
-	offers maintenance 'mode is off' 1 maintenance "$T" off
-	offers before-shutdown '^$' 1 before-shutdown
+	prints 'has no lease' 1 fence "$T"
+	prints 'mode is off' 1 maintenance "$T" off
+	prints '^$' 1 before-shutdown
 	if [ "$programs" = today ]; then
-		offers confirm 'nothing to confirm' 1 confirm "$T"
+		prints 'nothing to confirm' 1 confirm "$T"
 	fi
-	why=$(refusal dlm)
-	refused 1 "${why:-paxos-dlm}" ctl 1 dlm
+	refused 1 paxos-dlm ctl 1 dlm
 	mkdir -p /run/paxos-dlm
 	daemon paxos-dlm 'Cluster = demo' 'Lease = 120s' "FenceCommand = $(type -P false)"
 	need_module dlm
-	why=$(refusal paxos-dlm)
-	until_true has_said "${why:-is ready}"
-	offers fence 'has a lease of 120 s' 1 fence "$T"
-	offers before-shutdown '^$' 1 before-shutdown
-	until_true prints "${why:-demo}" 1 dlm
+	until_true has_said 'is ready'
+	prints 'has a lease of 120 s' 1 fence "$T"
+	prints '^$' 1 before-shutdown
+	until_true prints demo 1 dlm
 	stop_spawned
 }
 
 # Today's dm-paxos is installed beside all modules, as it is until the reboot.
 volumes_are_listed() {
-	local why
-	offers volume 'no volume is open' 1 volume list "$T"
-	offers volume 'not open' 1 volume close data
-	why=$(refusal volume-open)
-	refused 1 "${why:-not a block device}" ctl 1 volume open data /dev/null
-	since_1_6 || return 0
-	refused 1 "${why:-not a block device}" ctl 1 volume check data /dev/null
+	prints 'no volume is open' 1 volume list "$T"
+	prints 'not open' 1 volume close data
+	refused 1 'not a block device' ctl 1 volume open data /dev/null
+	refused 1 'not a block device' ctl 1 volume check data /dev/null
 	refused 1 'no volume is called data' ctl 1 volume forget "$T" data
 }
 
 # Likewise today's paxos_address.
 an_address_floats() {
-	[[ $programs = today && $modules = 158e80b ]] || return 0
+	[ "$programs" = today ] || return 0
 	modprobe paxos_address
 	spawn 1 floater hold 10.77.0.50/24 60000 >"$work/floater"
 	until_true grep -x held "$work/floater"
@@ -346,7 +277,6 @@ fake_systemctl() {
 
 a_service_is_run_and_steered() {
 	local -x PATH=$work/systemd:$PATH RUNTIME_DIRECTORY=$work/failover
-	since_1_6 || return 0
 	fake_systemctl
 	printf '%s\n' 'Unit = db' 'Lease = 60s' >"$work/app.failover"
 	tried paxos-failover
@@ -363,14 +293,13 @@ a_service_is_run_and_steered() {
 
 a_container_uses_its_grant() {
 	local -x PAXOS_ACCESS=$work/access
-	local plain=() old
-	old=$(refusal lend)
-	since_1_6 || return 0
 	tried paxos-access
-	[ "$programs" = 158e80b ] || plain=(setpriv --inh-caps=-all --bounding-set=-all)
-	spawn 1 lending listen "${plain[@]}" paxos-access
-	until_true refused 1 "${old:-of the host needs a Grant}" unshare --net paxosctl kv get kept
-	if [ -z "$old$(refusal grants)" ]; then
+	if [ "$programs" = today ]; then
+		spawn 1 lending listen setpriv --inh-caps=-all --bounding-set=-all paxos-access
+		until_true refused 1 'module is too old for this' unshare --net paxosctl kv get kept
+	else
+		spawn 1 lending listen paxos-access
+		until_true refused 1 'of the host needs a Grant' unshare --net paxosctl kv get kept
 		sed -i '/^\[Group\]/a Grant = 0 read kept' "$PAXOS_RUN/1.conf"
 		kill -HUP "$(agent_pid 1)"
 		until_true unshare --net paxosctl kv get kept
@@ -386,10 +315,10 @@ members_come_and_go() {
 	cluster kill 3
 	sleep 1.2	# PAXOS_SILENCE_US: until then, it keeps the address at which it answered
 	until_true ctl 1 member move "$T" 3 10.77.0.33:7400
-	offers list 10.77.0.33 1 member list
+	prints 10.77.0.33 1 member list
 	ctl 1 member replace "$T" 3 4 10.77.0.4:7400
 	until_true prints before 4 kv get kept
-	offers relay epoch 2 member promote "$T" 4
+	prints epoch 2 member promote "$T" 4
 	ctl 1 member remove "$T" 4
 	if [ "$programs" = today ]; then
 		ctl 4 leave --yes -c "$PAXOS_RUN/4.conf"
@@ -402,13 +331,8 @@ restart_as() {
 	sed -i "s/^Cluster = .*/Cluster = $1/" "$PAXOS_RUN/1.conf"
 	cluster start 1
 	lead 1
-	# These modules do not know the reserve that a new history's first entry may use.
-	if [[ $programs:$modules == today:@(571c539|444919a) ]]; then
-		not ctl 1 kv put more keys
-	else
-		until_true prints before 1 kv get kept
-		ctl 1 kv put "$T" more keys
-	fi
+	until_true prints before 1 kv get kept
+	ctl 1 kv put "$T" more keys
 	[ "$programs" != today ] ||
 		refused 1 'lists no other member|no host in the file answers' \
 			ctl 1 rejoin --yes -c "$PAXOS_RUN/1.conf"
@@ -426,7 +350,7 @@ a_survivor_recovers() {
 a_backup_is_restored() {
 	local id=0123456789abcdef0123456789abcdef
 	prints slot 1 snapshot show "$work/saved"
-	offers gencluster '^[0-9a-f]{32}$' 1 gencluster
+	prints '^[0-9a-f]{32}$' 1 gencluster
 	rm -r "$PAXOS_RUN/state-1"
 	one_member 1
 	sed -i "s/^Cluster = .*/Cluster = $id/" "$PAXOS_RUN/1.conf"
@@ -434,17 +358,11 @@ a_backup_is_restored() {
 	restart_as "$id"
 }
 
-# The file names the highest feature level that the programs know.
-a_new_cluster_runs_with_what_init_writes() {
-	local why
-	why=$(refusal init)
-	if [ -n "$why" ]; then
-		refused '[1-9]*' "$why" on 2 paxosd init "$work/new.conf" 10.77.0.2
-		return
-	fi
+a_new_cluster_is_set_up() {
 	rm -rf /var/lib/paxos
 	mkdir -p /var/lib/paxos
-	on 2 paxosd init "$work/new.conf" 10.77.0.2
+	(umask 077 && paxosd config 10.77.0.2 >"$work/new.conf")
+	on 2 paxosd setup "$work/new.conf"
 	spawn 2 paxosd "$work/new.conf"
 	until_true ctl 2 kv put new cluster
 	stop_spawned
@@ -465,19 +383,14 @@ a_group_runs_without_an_agent() {
 # Hosts 1 and 2 have not been upgraded.
 a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 	local found
-	[[ $programs == today && $modules != today ]] || return 0
+	[ "$programs" = today ] || return 0
 	[ ! -e "$PAXOS_RUN/hosts" ] || cluster down
-	install_programs "$modules"
+	install_programs released
 	cluster up 2 --minimal --set Election=no
 	install_programs today
 	lead 1
 	cluster grow
-	case $modules in
-	# These agents cannot say whether an id has voted.
-	571c539 | 444919a | 1e1d7c9)
-		until_true grep 'member 3 takes no part until' "$PAXOS_RUN/3.log" ;;
-	*) until_true grep 'member 3 of group 1 runs' "$PAXOS_RUN/3.log" ;;
-	esac
+	until_true grep 'member 3 of group 1 runs' "$PAXOS_RUN/3.log"
 	ctl 1 member add "$T" 3 10.77.0.3:7400
 	ctl 1 member promote "$T" 3
 	until_true on 1 paxosctl propose 'to be damaged'
@@ -491,7 +404,7 @@ a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 	cluster start 3
 	grep 'copied from other members' "$PAXOS_RUN/3.log"
 	same_logs 1 3
-	[ "$modules" != 158e80b ] || ctl 3 leave --yes -c "$PAXOS_RUN/3.conf"
+	ctl 3 leave --yes -c "$PAXOS_RUN/3.conf"
 }
 
 no_command_or_daemon_was_left_out() {
@@ -509,11 +422,11 @@ no_command_or_daemon_was_left_out() {
 
 run_tests the_tool_works_with_the_agents_that_still_run new_agents_take_over \
 	the_log_is_written_and_read the_store_is_used locks_are_held \
-	queues_and_services_are_used the_feature_level_is_raised \
+	queues_and_services_are_used ranges_lease_ids_and_large_values_are_used \
 	the_etcd_gateway_serves the_ZooKeeper_gateway_serves \
 	the_Consul_gateway_serves the_DLM_daemon_gets_its_lease volumes_are_listed \
 	an_address_floats a_service_is_run_and_steered a_container_uses_its_grant \
 	members_come_and_go a_survivor_recovers a_backup_is_restored \
-	a_new_cluster_runs_with_what_init_writes a_group_runs_without_an_agent \
+	a_new_cluster_is_set_up a_group_runs_without_an_agent \
 	a_new_host_joins_released_agents_and_repairs_its_log_from_them \
 	no_command_or_daemon_was_left_out

@@ -15,7 +15,6 @@ from zookeeper import ZooKeeper
 
 KINDS = {"etcd": Etcd, "zookeeper": ZooKeeper, "consul": Consul}
 UNITS = " ".join(f"paxos-{name}" for name in KINDS)
-CAP_NET_ADMIN = 12
 RELEASED = "export PATH=/share:$PATH"
 
 gateways = {name: kind(hosts.ports(number)) for number, (name, kind) in enumerate(KINDS.items())}
@@ -120,23 +119,18 @@ def two_new_hosts_and_an_old_one_serve_the_same():
     upgrade(old_follower())
 
 
-def check_privileges(capabilities):
-    """Those of the new gateways, which are never root."""
+def check_privileges():
+    """The gateways are not root, and have no capabilities."""
     found = hosts.guest("""cd /run/paxos-cluster
         for file in paxos-*-?.pid; do
             awk '/^(Uid|CapPrm):/ { print $2 }' /proc/$(<$file)/status
         done""").split()
-    assert "0" not in found[::2] and found[1::2] == [f"{capabilities:016x}"] * 9, found
+    assert "0" not in found[::2] and found[1::2] == ["0" * 16] * 9, found
 
 
 def three_new_hosts_serve_the_same():
     upgrade(*old)
-    # Only later modules can confine a gateway.
-    if hosts.guest("cat /sys/module/paxos/version").startswith("1.4"):
-        check_privileges(1 << CAP_NET_ADMIN)
-        hosts.guest("grep -q 'keeps CAP_NET_ADMIN' /run/paxos-cluster/paxos-etcd-1.log")
-    else:
-        check_privileges(0)
+    check_privileges()
 
 
 def they_serve_the_same_with_the_new_modules():
@@ -146,7 +140,7 @@ def they_serve_the_same_with_the_new_modules():
     for host in hosts.ALL:
         hosts.revive(host)
     await_gateways(*hosts.ALL)
-    check_privileges(0)
+    check_privileges()
     go_on()
 
 
