@@ -177,36 +177,16 @@ static char *number_path(char path[PATH_MAX], const char *space, uint8_t id)
 	return path_of(path, "%s/%u", parent_path(parent, space), id);
 }
 
-/* The directory that release 444919a made for the host, or else today's. */
-static char *host_path(char path[PATH_MAX], const char *space, uint8_t id,
-		       const struct view_host *host)
-{
-	if (*space)
-		path_of(path, SPACES "/%s/nodes/%u-%016" PRIx64 "-%" PRIu64,
-			space, id, host->life, host->since);
-	else
-		path_of(path, COMMS "/%u-%016" PRIx64, id, host->life);
-	return access(path, F_OK) ? number_path(path, space, id) : path;
-}
-
 static void read_hosts(const char *space, struct view_host hosts[VIEW_HOSTS])
 {
 	DIR *directory = opendir(SPACES);
 	struct view_host host;
 	char path[PATH_MAX];
-	const char *name;
 	uint8_t id;
 
 	memset(hosts, 0, VIEW_HOSTS * sizeof(*hosts));
 	while (next_note(directory, space, &id, &host))
 		if (!access(number_path(path, space, id), F_OK))
-			hosts[id] = host;
-	if (directory)
-		closedir(directory);
-
-	directory = opendir(parent_path(path, space));
-	while ((name = next(directory)))
-		if (take_name(name, &id, &host))
 			hosts[id] = host;
 	if (directory)
 		closedir(directory);
@@ -243,12 +223,11 @@ static int add_host(const char *space, uint8_t id, const struct view_host *host)
 	return put(path_of(attribute, "%s/nodeid", path), "%u", id);
 }
 
-static int drop_host(const char *space, uint8_t id,
-		     const struct view_host *host)
+static int drop_host(const char *space, uint8_t id)
 {
 	char path[PATH_MAX];
 
-	return drop(host_path(path, space, id, host)) ?: drop_notes(space, id);
+	return drop(number_path(path, space, id)) ?: drop_notes(space, id);
 }
 
 /* --- The cluster ------------------------------------------------------------- */
@@ -375,12 +354,12 @@ int kernel_host(uint8_t id, uint64_t life, const union address *address,
 
 	read_hosts(NO_SPACE, known);
 	if (known[id].life != life) {
-		if (known[id].life && drop_host(NO_SPACE, id, &known[id]))
+		if (known[id].life && drop_host(NO_SPACE, id))
 			return -1;
 		if (add_host(NO_SPACE, id, &host))
 			return -1;
 	}
-	if (put_address(host_path(path, NO_SPACE, id, &host), address))
+	if (put_address(number_path(path, NO_SPACE, id), address))
 		return -1;
 	return self ? put(path_of(attribute, "%s/local", path), "1") : 0;
 }
@@ -392,7 +371,7 @@ void kernel_host_moved(uint8_t id, const union address *address)
 
 	read_hosts(NO_SPACE, known);
 	if (known[id].life)
-		put_address(host_path(path, NO_SPACE, id, &known[id]), address);
+		put_address(number_path(path, NO_SPACE, id), address);
 }
 
 void kernel_host_died(uint8_t id, uint64_t life)
@@ -401,7 +380,7 @@ void kernel_host_died(uint8_t id, uint64_t life)
 
 	read_hosts(NO_SPACE, known);
 	if (known[id].life == life)
-		drop_host(NO_SPACE, id, &known[id]);
+		drop_host(NO_SPACE, id);
 }
 
 /* --- Lockspaces -------------------------------------------------------------- */
@@ -443,7 +422,7 @@ int kernel_set_members(const char *name,
 	for (id = 1; id < VIEW_HOSTS; id++) {
 		if (view_same(&known[id], &hosts[id]))
 			continue;
-		if (known[id].life && drop_host(name, id, &known[id]))
+		if (known[id].life && drop_host(name, id))
 			result = -1;
 		else if (hosts[id].life)
 			result |= add_host(name, id, &hosts[id]);

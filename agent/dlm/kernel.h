@@ -17,9 +17,6 @@
  *	cluster/spaces/.paxos-ID-LIFE-0:		of a host
  *	cluster/spaces/.paxos-ID-LIFE-SINCE:NAME	of a member
  *
- * Release 444919a named the directories themselves ID-LIFE and ID-LIFE-SINCE,
- * which Linux refuses since 6.13. Those are used until their hosts go.
- *
  * If the directory below comms is still the one that a member joined with, the
  * kernel takes that member for one that left; else its journal is recovered.
  *

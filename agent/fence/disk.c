@@ -100,8 +100,7 @@ static bool is_registered(const struct disk *disk, const struct roster *roster,
 
 	if (!reservation_count(&disk->state, host->life))
 		return false;
-	return said && said->life == host->life ? said->registered :
-						  roster_is_older(roster, host);
+	return said && said->life == host->life && said->registered;
 }
 
 /*
@@ -134,11 +133,7 @@ static bool others_want(const struct disk *disk, const struct disk_round *round)
 		const struct announcement *said =
 			roster_said(roster, disk->paths.wwid, host->id);
 
-		if (host->life == round->life)
-			continue;
-		if (said && said->life == host->life ? said->wanted :
-		    roster_is_older(roster, host) &&
-		    reservation_count(&disk->state, host->life))
+		if (host->life != round->life && said && said->life == host->life && said->wanted)
 			return true;
 	}
 	return false;

@@ -233,28 +233,6 @@ static bool gather(struct disks *disks, struct disk_round *round)
 
 /* --- Refusing a dead host --------------------------------------------------- */
 
-/* Nobody knows which disks it had, so this host must have as many. */
-static bool refuse_older(struct disks *disks, const struct fence_host *dead,
-			 char why[DISK_WHY])
-{
-	unsigned int i;
-
-	if (dead->disks > disks->n_lines) {
-		snprintf(why, DISK_WHY, "it has %u Disk lines, and this host has %u",
-			 dead->disks, disks->n_lines);
-		return false;
-	}
-	for (i = 0; i < disks->n_lines; i++) {
-		struct disk *disk = find(disks, disks->lines[i].wwid);
-
-		if (disk)
-			disk_refuse(disk, disks->life, dead->life, why);
-		else
-			disk_explain(disks->lines[i].device, -ENOENT, why);
-	}
-	return !*why;
-}
-
 /* How many disks protect the data from the host with @life, by its own word. */
 static unsigned int count_reserved(const struct roster *roster, uint64_t life)
 {
@@ -278,8 +256,6 @@ static bool refuse(struct disks *disks, const struct roster *roster,
 		strcpy(why, "its lease has not ended, or it is not armed");
 		return false;
 	}
-	if (roster_is_older(roster, dead))
-		return refuse_older(disks, dead, why);
 	for (i = 0; i < roster->n_said; i++) {
 		const struct announcement *said = &roster->said[i];
 		struct disk *disk = find(disks, said->wwid);
@@ -493,16 +469,6 @@ static bool has_all_lines(const struct disks *disks, const struct roster *roster
 			continue;
 		snprintf(why, size, "host %u has reserved the disk %s, which would refuse this host's writes: add its Disk line to dlm.conf",
 			 said->id, said->wwid);
-		return false;
-	}
-	for (i = 0; i < roster->n_hosts; i++) {
-		const struct fence_host *host = &roster->hosts[i].host;
-
-		if (host->id == disks->self || host->disks <= disks->n_lines ||
-		    !roster_is_older(roster, host))
-			continue;
-		snprintf(why, size, "host %u has reserved more disks than this host has Disk lines, and they would refuse its writes: add them to dlm.conf",
-			 host->id);
 		return false;
 	}
 	return true;

@@ -15,7 +15,6 @@ int lease_state(struct store *store, struct lease_state *state)
 		.unfed = result->fence.unfed,
 		.armed = result->fence.armed,
 		.waits = result->fence.waits,
-		.adjustable = result->fence.adjustable,
 	};
 	return result->error;
 }

@@ -14,7 +14,6 @@
  * @watchdog: time-out of the watchdog that the kernel feeds, ms; 0: none
  * @unfed: its driver refused the last feed
  * @waits: if it is armed, the host waits for a quorum instead of restarting
- * @adjustable: the module knows the last three functions below
  */
 struct lease_state {
 	uint64_t lease;
@@ -24,7 +23,6 @@ struct lease_state {
 	bool unfed;
 	bool armed;
 	bool waits;
-	bool adjustable;
 };
 
 /*

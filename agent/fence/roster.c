@@ -125,16 +125,6 @@ const struct announcement *roster_said(const struct roster *roster,
 	return NULL;
 }
 
-bool roster_is_older(const struct roster *roster, const struct fence_host *host)
-{
-	unsigned int i;
-
-	for (i = 0; i < roster->n_said; i++)
-		if (roster->said[i].life == host->life)
-			return false;
-	return host->disks;
-}
-
 static struct store_if if_said(const struct announcement *said,
 			       char key[KEY_MAX])
 {

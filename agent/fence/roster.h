@@ -85,8 +85,6 @@ bool roster_lives(const struct roster *roster, uint64_t life);
 /* What host @id has announced about a disk, in any life; or NULL. */
 const struct announcement *roster_said(const struct roster *roster,
 				       const char *wwid, uint8_t id);
-/* Older releases reserve their disks at once, and announce only their number. */
-bool roster_is_older(const struct roster *roster, const struct fence_host *host);
 
 /*
  * Put @said, unless its key has changed since @said->mod, or one of the two keys

@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <linux/paxos_keys.h>
-#include "lib/module_missing.h"
 #include "base/say.h"
 #include "fence/lease.h"
 #include "fence/thread.h"
@@ -103,23 +102,18 @@ int settle_keys(struct fence *fence, struct store *store)
 static void settle_time(struct fence *fence, struct store *store,
 			const struct lease_state *state)
 {
-	const char *why = MODULE_TOO_OLD;
 	uint32_t ttl;
 
-	if (state->adjustable)
-		proof_tune(fence, store, state);
+	proof_tune(fence, store, state);
 	ttl = proof_lease(fence);
-	if (state->adjustable) {
-		if (state->watchdog && fence->tuned != state->ttl && ttl <= state->ttl)
-			return;
-		if (fence->retimed != ttl && !lease_retime(store, fence->lease, ttl))
-			fence->retimed = ttl;
-		why = store->error;
-	}
+	if (state->watchdog && fence->tuned != state->ttl && ttl <= state->ttl)
+		return;
+	if (fence->retimed != ttl && !lease_retime(store, fence->lease, ttl))
+		fence->retimed = ttl;
 	if (fence->retimed != ttl && state->ttl != ttl &&
 	    first_time(fence, WARNED_LEASE))
 		say_warning("Lease = %gs cannot replace %gs while the kernel keeps it: %s",
-			    ttl / 1000.0, state->ttl / 1000.0, why);
+			    ttl / 1000.0, state->ttl / 1000.0, store->error);
 }
 
 /* --- Maintenance mode and freezing ------------------------------------------ */
@@ -187,12 +181,6 @@ int settle(struct fence *fence, struct store *store)
 	settle_time(fence, store, &state);
 	fence->self.disks = disks_protecting(fence->disks, &all);
 	wanted = wanted_mode(fence, maintenance, all && fence->self.disks, inert.cause);
-	if (!state.adjustable) {
-		if (wanted && first_time(fence, WARNED_MODE))
-			say_warning("this host still resets without a quorum: %s",
-				    MODULE_TOO_OLD);
-		return announce(fence, store, FENCE_RESETS, true);
-	}
 	if (!wanted)
 		return announce(fence, store, wanted, !lease_wait(store, false));
 	result = announce(fence, store, wanted, false);

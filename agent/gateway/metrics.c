@@ -149,8 +149,7 @@ bool metrics_fill(FILE *out, void *context)
 	add_usage(&page, counters);
 	add_tls(&page, counters);
 	metrics_single(&page, "store_narrowed", "gauge",
-		       "1 if the kernel confines the gateway to its own keys.",
-		       counters->store_narrowed);
+		       "1 if the kernel confines the gateway to its own keys.", 1);
 	metrics_single(&page, "runs_as_root", "gauge",
 		       "1 if the gateway could not leave root, and handles clients as that user.",
 		       counters->runs_as_root);

@@ -165,7 +165,6 @@ static void decode_info(const struct nlattr *const attrs[],
 	result->info.used = number(attrs[PAXOS_KV_A_USED]);
 	result->info.live = number(attrs[PAXOS_KV_A_LIVE]);
 	result->info.limit = number(attrs[PAXOS_KV_A_LIMIT]);
-	/* Modules before 1.4 report "all" and "auto" as numbers, and keep all. */
 	result->info.revisions = revisions < PAXOS_KV_HISTORY_AUTO ? revisions : 0;
 	result->info.period = number(attrs[PAXOS_KV_A_PERIOD]);
 	result->info.automatic = attrs[PAXOS_KV_A_LIVE];

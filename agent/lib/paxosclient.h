@@ -91,8 +91,8 @@ _PAXOS_INLINE struct paxos_bytes paxos_string(const char *string)
  *	@pairs, @more, @count. Linearizable unless PAXOS_F_LOCAL, and even then never older
  *	than what the client has seen
  * @PAXOS_OP_LIST: the same for any number of keys, all from one @revision, in partial
- *	results. Of the flags it takes PREFIX, LOCAL and KEYS, and it never sets @more.
- *	Unlike GET, it works with every released module
+ *	results. Of the flags it takes PREFIX, LOCAL and KEYS.
+ *	It never sets @more.
  * @PAXOS_OP_WATCH: the changes to @key, @end from @revision (0: now) and @sub on, as
  *	soon as there are any or the time is up; @pairs, and the @revision and @sub to
  *	continue with. A deletion has version 0
@@ -271,7 +271,7 @@ struct paxos_request {
  * @version: 1 when it is created; 0: it was deleted
  * @lease: 0: none
  * @before: with PAXOS_F_BEFORE: the previous pair, unless there was none, it was
- *	    compacted, or an old module cannot fit the two in one result
+ *	    compacted
  * @operation: in a transaction: the position in its section of the get that found it
  * @reserved: for later versions
  */

@@ -18,7 +18,7 @@ struct paxos_usage {
 
 /*
  * Fill @usage, by enum paxos_kv_usage_kind; what is not reported is all zeros. @client must
- * have used the store, and have no call under way. -EOPNOTSUPP: the module is too old.
+ * have used the store, and have no call under way.
  */
 int paxos_usage_get(struct paxos_client *client, struct paxos_usage usage[PAXOS_USAGE_KINDS]);
 

@@ -128,7 +128,7 @@ _Static_assert(sizeof(struct control_detector) <= CONTROL_PACKET_MAX, "packet");
  * @done: how many of these requests are finished
  * @refused: this user must not TAKE
  * @kept: SnapshotsKept
- * @lost: the state directory is gone; zero padding before version 1.4
+ * @lost: the state directory is gone
  * @slot: of the newest snapshot, 0: there is none
  * @directory: where the snapshots are
  * @error: why the last request got no snapshot, or ""

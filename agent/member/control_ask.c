@@ -46,7 +46,7 @@ static int connect_within(uint32_t group, const char *what, unsigned int ms,
 			      group);
 		else if (errno == ECONNREFUSED && !strcmp(what, CONTROL_RELAY))
 			wrong(error, room,
-			      "no paxosd of version 1.4 or later runs on this host");
+			      "no paxosd runs on this host");
 		else if (errno == ECONNREFUSED)
 			wrong(error, room,
 			      "no agent of group %u runs in this network namespace; start paxosd",

@@ -94,9 +94,6 @@ static void take_settings(struct group_state *state, const struct nlattr *const 
 	state->durability = netlink_u8(attrs[PAXOS_A_DURABILITY]);
 	state->window = netlink_u32(attrs[PAXOS_A_WINDOW]);
 	state->log_size = netlink_u32(attrs[PAXOS_A_LOG_SIZE]);
-	state->knows_level = attrs[PAXOS_A_LEVEL];
-	state->knows_roaming = attrs[PAXOS_A_ROAMING];
-	state->knows_dscp = attrs[PAXOS_A_DSCP];
 	state->knows_encryption = attrs[PAXOS_A_ENCRYPTION];
 	state->encryption = netlink_u8(attrs[PAXOS_A_ENCRYPTION]);
 }
@@ -130,9 +127,7 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->phase = netlink_u8(attrs[PAXOS_A_PHASE]);
 	state->wait = netlink_u8(attrs[PAXOS_A_WAIT]);
 	state->behind = attrs[PAXOS_A_BEHIND] || state->wait == PAXOS_NL_WAIT_BEHIND;
-	/* Modules before 1.4 only say whether they wait for witnesses. */
-	state->untold = state->wait == PAXOS_NL_WAIT_WITNESS ? ~0ULL :
-			netlink_u64(attrs[PAXOS_A_UNTOLD]);
+	state->untold = netlink_u64(attrs[PAXOS_A_UNTOLD]);
 	state->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
 	state->q1 = netlink_u8(attrs[PAXOS_A_Q1]);
 	state->q2 = netlink_u8(attrs[PAXOS_A_Q2]);
@@ -144,11 +139,9 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	state->mark = netlink_u64(attrs[PAXOS_A_MARK]);
 	state->diverged = netlink_u64(attrs[PAXOS_A_DIVERGED]);
 	state->unready = netlink_u64(attrs[PAXOS_A_UNREADY]);
-	state->knows_unready = attrs[PAXOS_A_UNREADY];
 	state->agent = netlink_u32(attrs[PAXOS_A_AGENT]);
 	state->up = netlink_u8(attrs[PAXOS_A_UP]);
 	state->removed = netlink_u8(attrs[PAXOS_A_REMOVED]);
-	state->knows_removed = attrs[PAXOS_A_REMOVED];
 	if (attrs[PAXOS_A_MISSING])
 		strncpy(state->missing, mnl_attr_get_str(attrs[PAXOS_A_MISSING]),
 			sizeof(state->missing) - 1);

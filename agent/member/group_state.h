@@ -62,10 +62,7 @@ struct group_member {
  * @differ: set of the members whose logs differ
  * @halted: this member applies nothing more because of that
  * @behind: it lacks slots that the other kernels no longer hold
- * @removed: as PAXOS_A_REMOVED, if the module @knows_removed
- * @knows_level: the module has feature levels
- * @knows_roaming: the module takes group_roaming() and group_hint()
- * @knows_dscp: the module marks its datagrams
+ * @removed: as PAXOS_A_REMOVED
  * @knows_encryption: the module can encrypt them
  * @encryption: enum paxos_nl_encryption, of the kernel's datagrams
  * @forgot: as PAXOS_A_FORGOT
@@ -73,11 +70,11 @@ struct group_member {
  * @superseded: a later generation has its id
  * @twin: another host with the same address takes part as this member
  * @untold: set of the members that must not be told @durable yet
- * @unready: as PAXOS_A_UNREADY, if the module @knows_unready
+ * @unready: as PAXOS_A_UNREADY
  * @lacks: set of the members whose disks are older copies
  * @doubles: set of the members that two hosts are
  * @level: the feature level on which the group has agreed
- * @levels: 1 + the highest that this kernel knows; 0: its build is older than 1.2
+ * @levels: 1 + the highest that this kernel knows; 0: this host is not listed
  * @build: the name of that build
  * @agreed: the highest slot at which another member had the same checksum
  * @heard: ms since each member's kernel was heard, UINT32_MAX: never
@@ -123,10 +120,6 @@ struct group_state {
 	bool halted;
 	bool behind;
 	bool removed;
-	bool knows_removed;
-	bool knows_level;
-	bool knows_roaming;
-	bool knows_dscp;
 	bool knows_encryption;
 	uint8_t encryption;
 	uint64_t forgot;
@@ -135,7 +128,6 @@ struct group_state {
 	bool twin;
 	uint64_t untold;
 	uint64_t unready;
-	bool knows_unready;
 	uint64_t lacks;
 	uint64_t doubles;
 	uint8_t level;

@@ -43,7 +43,7 @@ enum relay_command {
  * struct relay_request - a command for the leader
  * @command: enum relay_command
  * @leader: the member whose kernel is to get it
- * @exclusive: of RELAY_MEMBER: as PAXOS_A_MEMBER_EXCLUSIVE; builds before 1.6 ignore it
+ * @exclusive: of RELAY_MEMBER: as PAXOS_A_MEMBER_EXCLUSIVE
  * @discards: of RELAY_RENEW: the member still has a state, and will delete it; likewise
  * @address_size: 4 or 16; 0: no address
  * @timeout: in ms

@@ -10,10 +10,7 @@ enum standing standing_of(const struct standing_facts *facts)
 		return facts->wait == PAXOS_NL_WAIT_WITNESS ?
 		       STANDING_STARTING : STANDING_MEMBER;
 	/* A new host replays the configurations from before it was added. */
-	if (facts->tells_removed)
-		return facts->removed ? STANDING_REMOVED : STANDING_JOINING;
-	return facts->wait == PAXOS_NL_WAIT_MEMBER ? STANDING_REMOVED :
-						     STANDING_OUTSIDE;
+	return facts->removed ? STANDING_REMOVED : STANDING_JOINING;
 }
 
 const char *standing_name(enum standing standing)
@@ -23,7 +20,6 @@ const char *standing_name(enum standing standing)
 		[STANDING_STARTING] = "starting",
 		[STANDING_JOINING] = "joining",
 		[STANDING_REMOVED] = "removed",
-		[STANDING_OUTSIDE] = "outside",
 	};
 
 	return names[standing];

@@ -15,7 +15,6 @@ enum standing {
 	STANDING_STARTING,	/* a member that waits to hear from a quorum */
 	STANDING_JOINING,
 	STANDING_REMOVED,
-	STANDING_OUTSIDE,	/* joining or removed: an old module cannot tell */
 	STANDINGS
 };
 
@@ -26,7 +25,6 @@ enum standing {
  * @q1, @q2: the quorums
  * @unconfigured: the epoch is 0
  * @listed: this host is among the members
- * @tells_removed: the module gives PAXOS_A_REMOVED
  * @removed: its value
  * @agent: one is attached
  * @leader: one is known
@@ -38,7 +36,6 @@ struct standing_facts {
 	uint8_t q1, q2;
 	bool unconfigured;
 	bool listed;
-	bool tells_removed;
 	bool removed;
 	bool agent;
 	bool leader;

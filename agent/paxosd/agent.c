@@ -152,7 +152,7 @@ bool agent_forgot(const struct group_state *state)
 	const struct wal *wal = &storage.wal;
 	/* It may have learned since. */
 	const uint64_t ended = wal->doubtful ? wal->doubtful - 1 : wal->end.lsn;
-	/* Everybody is untold until it may vote; older modules say 0. */
+	/* Everybody is untold until it may vote. */
 	const bool vouched = state->untold && state->untold != ~0ULL;
 
 	if (state->superseded) {

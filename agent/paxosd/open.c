@@ -177,6 +177,10 @@ int open_kernel(void)
 			return error == -ENOENT ? agent_refuse() : -1;
 		}
 	}
+	if (group_module_is_outdated(&netlinks.learn, process.config.group)) {
+		say_error("the loaded module paxos is older than 1.6. If other members are running, install version 1.6 here again, and upgrade all hosts to that first. If all are stopped, reboot or reload the modules. See upgrade.md");
+		return agent_refuse();
+	}
 	snapshots_init(&replica.snapshots);
 	return 0;
 }

@@ -185,7 +185,7 @@ void reload_serve(void)
 	close(client);
 }
 
-/* After an upgrade, the agent may still be one that knows only the signal. */
+/* The agent's socket cannot be reached from another network namespace. */
 static int request_by_signal(const char *path, pid_t pid, char *error, size_t size)
 {
 	static struct config config;
@@ -203,7 +203,7 @@ static int request_by_signal(const char *path, pid_t pid, char *error, size_t si
 		return -1;
 	if (kill(pid, SIGHUP))
 		return wrong(error, size, "cannot signal process %d: %s", pid, strerror(errno));
-	say_warning("the agent is older than 1.6, or in another network namespace, and got SIGHUP instead: only its journal shows whether it accepts %s",
+	say_warning("the agent is in another network namespace, and got SIGHUP instead: only its journal shows whether it accepts %s",
 		    path);
 	return 0;
 }

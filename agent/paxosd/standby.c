@@ -37,7 +37,7 @@ static void standby_tell(void)
 			continue;
 		keys_filter(&told, &filter);
 		route_send(bare.to, LINK_FIRST, &told.members[i].heartbeat, bytes,
-			   heartbeat_pack(bytes, &bare, &filter, true));
+			   heartbeat_pack(bytes, &bare, &filter));
 	}
 }
 

@@ -21,5 +21,23 @@ an_older_module_is_not_served_until_it_is_upgraded() {
 	is_served 4
 }
 
+has_refused() { agent_log 1 | grep 'member 3 is not served, because .* older than 1.6' >&2; }
+lists_the_herald() { status 1 | grep -q '"build":"9.9"'; }
+
+# The herald of level 5 plays version 1.5, and that of level 6 plays 1.6.
+an_older_agent_is_not_believed() {
+	cluster down
+	cluster up 3
+	cluster kill 3
+	ip -n paxos-net link set port3 up
+	on 3 timeout "$PATIENCE" herald "$PAXOS_RUN/3.conf" 1 5
+	until_true has_refused
+	on 1 paxosctl propose -t "${PATIENCE}s" 'the others go on'
+	not lists_the_herald
+	on 3 timeout "$PATIENCE" herald "$PAXOS_RUN/3.conf" 1 6
+	until_true lists_the_herald
+}
+
 run_tests \
-	an_older_module_is_not_served_until_it_is_upgraded
+	an_older_module_is_not_served_until_it_is_upgraded \
+	an_older_agent_is_not_believed

@@ -116,12 +116,21 @@ fenced() { answers ok 1 'done' "$1" "$1$1"; }
 # waits ID PATTERN: host 1 does, for this reason.
 waits() { answers "*$2*" 1 'done' "$1" "$1$1"; }
 
-# made_up ID SETTINGS: an armed host of an older release; $lease is its lease.
+# wwid PATH: as paxos-dlm writes it.
+wwid() {
+	local block
+	block=/sys/block/$(basename "$(path "$1")")
+	{ cat "$block/wwid" 2>/dev/null || cat "$block/device/wwid"; } | tr -cd '!-~' | tr / _
+}
+
+# made_up ID SETTINGS [PATH]: an armed host, which has reserved that disk; $lease is its lease.
 made_up() {
 	local value="id=$1 life=00000000000000$1$1 lease=9000 $2 name=old"
 	lease=$(field lease "$(quietly_on 1 paxosctl -j kv lease grant 600s)")
 	kv put --reserved --lease "$lease" "dlm/host/$1" "$value" >&2
 	kv put --reserved "dlm/fence/$lease" "$value" >&2
+	[ $# = 2 ] || kv put --reserved "dlm/disk/$(wwid "$3")/$1" \
+		"life=00000000000000$1$1 wanted=1 registering=0 registered=1 reserved=1" >&2
 }
 
 disarm_all() {
@@ -342,37 +351,13 @@ a_disk_that_is_not_reserved_fences_nobody() {
 	without_disk 2
 	with_disk 1
 	arm 1
-	made_up 3 'watchdog=0 program=0 disks=1'
+	made_up 3 'watchdog=0 program=0 disks=1' 4
 	kv lease revoke --reserved "$lease" >&2
 	until_true waits 3 'is not reserved'
 	writes 4
 	end 2
 	until_true fenced 3
 	not writes 4
-}
-
-a_host_of_an_older_release_takes_part() {
-	fresh
-	persist "$(path 4)" join 33
-	made_up 3 'watchdog=0 program=0 disks=1'
-	without_disk 2
-	not answers ok 2 arm
-	says 2 'host 3 has reserved'
-	end 2
-	with_disk 1
-	arm 1
-	end 1
-	without_disk 1
-	sleep 2
-	writes 1
-	not writes 2
-	end 1
-	with_disk 1
-	writes 4
-	kv lease revoke --reserved "$lease" >&2
-	until_true fenced 3
-	not writes 4
-	writes 1
 }
 
 # nvme_host N: connect as this host, which makes path N. One at a time, or the kernel
@@ -418,7 +403,7 @@ an_nvme_disk_refuses_a_dead_host() {
 	nvme_host 6
 	persist "$(path 6)" join 33
 	writes 6
-	made_up 3 'watchdog=0 program=0 disks=1'
+	made_up 3 'watchdog=0 program=0 disks=1' 6
 	nvme_host 5
 	not writes 5
 	# the key of an earlier life
@@ -453,7 +438,7 @@ a_confirmed_successor_takes_the_disk() {
 	fresh
 	persist "$(path 4)" join 33
 	persist "$(path 3)" register 99
-	made_up 3 'watchdog=0 program=0 disks=1'
+	made_up 3 'watchdog=0 program=0 disks=1' 4
 	kv txn --reserved 'then' put dlm/history/start restore put dlm/history/inert restore >&2
 	refused 1 'paxosctl confirm' quietly_on 1 fencing 1 1 11 "$TTL" "disk=$(path 1)" </dev/null
 	not writes 1
@@ -483,7 +468,7 @@ a_confirmed_successor_takes_the_disk() {
 an_old_cluster_leaves_the_disk_to_its_successor() {
 	fresh
 	persist "$(path 4)" join "$SUCCESSOR"
-	made_up 3 'watchdog=0 program=1 disks=1'
+	made_up 3 'watchdog=0 program=1 disks=1' 4
 	kv lease revoke --reserved "$lease" >&2
 	start 1 "disk=$work/iscsi" command=/bin/true
 	sleep 2
@@ -541,7 +526,7 @@ run_tests there_is_a_disk a_disk_is_added_and_removed_one_host_at_a_time \
 	a_fenced_host_never_registers_again \
 	a_host_that_is_about_to_register_does_not_count_as_fenced \
 	a_disk_that_is_not_reserved_fences_nobody \
-	a_host_of_an_older_release_takes_part an_nvme_disk_refuses_a_dead_host \
+	an_nvme_disk_refuses_a_dead_host \
 	a_confirmed_successor_takes_the_disk an_old_cluster_leaves_the_disk_to_its_successor \
 	a_host_that_loses_its_disk_to_a_successor_needs_no_reset \
 	a_volume_on_another_disk_is_refused a_host_that_is_not_armed_leaves_nothing

@@ -69,8 +69,7 @@ struct wire_counters {
 	uint64_t store_quota;		/* 0: none */
 	uint64_t store_used;		/* below Prefix, if store_measured: usage.h */
 	uint64_t store_measured;
-	uint64_t store_narrowed;	/* these two are set once, at the start */
-	uint64_t runs_as_root;
+	uint64_t runs_as_root;		/* set once, at the start */
 	uint64_t scraped;		/* set by metrics.c */
 	uint64_t started[WIRE_METHODS];
 	uint64_t calls[WIRE_METHODS][WIRE_STATUSES];

@@ -27,7 +27,7 @@ struct scope {
 
 /* Copies @key. */
 void scope_add(struct scope *scope, const char *key, enum scope_access access);
-/* Narrow the store's sockets. Returns 0 or a negative errno: -EOPNOTSUPP with an older module. */
+/* Narrow the store's sockets. Returns 0 or a negative errno. */
 int scope_confine(struct gateway *gateway);
 
 #endif

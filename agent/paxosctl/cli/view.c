@@ -462,9 +462,7 @@ bool view_disk_is_only_slow(const struct group_view *view)
 
 const char *view_build(const struct member_view *member)
 {
-	if (!member->level.known)
-		return "-";
-	return *member->build ? member->build : "1.1 or older";
+	return *member->build ? member->build : "-";
 }
 
 void view_json_build(const struct member_view *member)

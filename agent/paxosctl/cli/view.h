@@ -35,7 +35,7 @@ struct member_view {
 	bool narrow;		/* not even 1232 do */
 	struct maybe lacks;	/* a record that its disk once held */
 	struct maybe level;	/* the highest that its build knows */
-	char build[PAXOS_NL_BUILD_MAX + 1];	/* "": older than 1.2 */
+	char build[PAXOS_NL_BUILD_MAX + 1];
 };
 
 /* A kernel subsystem that applies what the group chooses. */

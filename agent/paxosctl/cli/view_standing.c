@@ -32,7 +32,6 @@ static struct standing_facts facts_of(const struct group_view *view)
 		.q2 = view->q2.value ?: majority,
 		.unconfigured = view->epoch.known && !view->epoch.value,
 		.listed = find_member(view, view->self),
-		.tells_removed = view->removed.known,
 		.removed = view->removed.value,
 		.agent = view->agent.value,
 		.leader = view->leader,
@@ -105,7 +104,6 @@ void view_say_standing(const struct group_view *view,
 			 "this host was removed from the group: run paxosctl leave");
 		break;
 	default:
-		snprintf(reason, VIEW_REASON_SIZE,
-			 "this host is still joining, or was removed: paxosctl member list on a member's host shows which");
+		break;
 	}
 }

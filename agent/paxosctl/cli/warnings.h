@@ -12,7 +12,7 @@
 
 /**
  * struct warnings - the agent's answer
- * @known: there is one; an agent of version 1.3 or older gives none
+ * @known: there is one
  * @silent: an agent runs, but did not answer in time
  * @list: empty unless @known
  * @judged: there is @health, too; otherwise that has no members or causes

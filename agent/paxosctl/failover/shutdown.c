@@ -67,7 +67,7 @@ static bool shutdown_find_armed(struct departure *departure)
 	return n;
 }
 
-/* An agent older than 1.6 does not judge, which leaves what the kernel knows. */
+/* Without the agent's judgement, go by what the kernel knows. */
 static struct control_vitals shutdown_vitals(const struct group_view *view,
 					     const struct member_view *member)
 {

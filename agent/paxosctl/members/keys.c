@@ -46,9 +46,7 @@ static void print_text(uint32_t group, const struct control_group_keys *answer)
 			cell_key(&table, member->also);
 		} else {
 			table_cell(&table, "?");
-			table_cell(&table, member->heard ?
-				   "nothing: its build is older than 1.2" :
-				   "? (it was not heard)");
+			table_cell(&table, "? (it was not heard)");
 		}
 	}
 	table_print(&table, "  ");

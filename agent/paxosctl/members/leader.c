@@ -51,9 +51,7 @@ static int take_outcome(struct nlmsghdr *message, void *arg)
 static int ask_here(const struct asking *asking,
 		    const struct relay_request *request, struct change *change)
 {
-	struct relay_request older = *request;
 	struct nl_msg *message;
-	int result;
 
 	if (request->command == RELAY_TRANSFER) {
 		message = begin(asking, PAXOS_CMD_TRANSFER);
@@ -63,13 +61,7 @@ static int ask_here(const struct asking *asking,
 	}
 	message = begin(asking, PAXOS_CMD_RECONFIGURE);
 	put_member(message, request);
-	result = kernel_call(asking->kernel, message, REPLY_ONE, take_outcome, change);
-	if (!result || request->command != RELAY_MEMBER || !request->exclusive ||
-	    kernel_failure(asking->kernel)->error != EINVAL)
-		return result;
-	/* Modules before 1.6 reject the attribute. */
-	older.exclusive = false;
-	return ask_here(asking, &older, change);
+	return kernel_call(asking->kernel, message, REPLY_ONE, take_outcome, change);
 }
 
 /* The next command on this host is to see the change. */

@@ -506,7 +506,7 @@ static bool is_in_the_way(const struct member_view *was,
 
 /*
  * Is it @member that has @address? This host may know a silent one only from an outdated
- * file. Some member must have that address, or a leader before 1.6 would move this one.
+ * file.
  */
 static bool leader_has_at(const struct asking *asking, const struct member_view *member,
 			  const union address *address)

@@ -14,7 +14,6 @@
  * @prefix: of all keys; random, so that nobody else has keys there
  * @lease: of all keys
  * @value: of every put
- * @get: PAXOS_OP_GET, or PAXOS_OP_LIST if the module is too old for that
  * @duration: ms for which a measurement starts requests, at most
  */
 struct bench {
@@ -22,7 +21,6 @@ struct bench {
 	char prefix[BENCH_KEY_SIZE - 8];
 	uint64_t lease;
 	struct paxos_bytes value;
-	enum paxos_op get;
 	uint32_t duration;
 };
 

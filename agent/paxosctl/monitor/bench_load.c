@@ -60,15 +60,11 @@ static struct paxos_item put_of(const struct bench *bench, const char *key)
 
 int bench_seed(struct bench *bench)
 {
-	struct paxos_request probe = { .op = PAXOS_OP_GET, .flags = PAXOS_F_LOCAL };
 	char key[BENCH_KEY_SIZE];
 	struct paxos_item put;
 
 	name_key(bench, 0, key);
 	put = put_of(bench, key);
-	probe.key = put.key;
-	bench->get = paxos_call(bench->store.client, &probe)->error == -EOPNOTSUPP ?
-		     PAXOS_OP_LIST : PAXOS_OP_GET;
 	return store_txn(&bench->store, &put, 1);
 }
 
@@ -124,7 +120,7 @@ static void send_next(struct sender *sender)
 	struct load *load = sender->load;
 	const struct paxos_item item = put_of(load->bench, sender->key);
 	const struct paxos_request put = { .op = PAXOS_OP_TXN, .items = &item, .n_items = 1 };
-	const struct paxos_request get = { .op = load->bench->get, .key = item.key };
+	const struct paxos_request get = { .op = PAXOS_OP_GET, .key = item.key };
 
 	load->started++;
 	sender->found = 0;

@@ -31,7 +31,7 @@ int limit_check(const struct arguments *arguments, uint32_t group, uint64_t limi
 		else if (!member->heard || !member->mib)
 			(void)wrong(arguments, "warning: the RAM of member %u is unknown: %s",
 				    member->id,
-				    member->heard ? "its agent is older" : "it is not responding");
+				    member->heard ? "it does not say" : "it is not responding");
 	}
 	return result;
 }

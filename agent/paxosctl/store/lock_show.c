@@ -58,7 +58,7 @@ static void take_wanted(const struct paxos_pair *pair, void *arg)
 			 PAXOS_KEYS_SHARED;
 	snprintf(text, sizeof(text), "%.*s", (int)pair->value.length,
 		 (const char *)pair->value.at);
-	/* kernel subsystems and older builds do not say who they are */
+	/* kernel subsystems and older programs do not say who they are */
 	if (sscanf(text, "host=%63s pid=%d since=%lld", wanted->host,
 		   &wanted->pid, &wanted->since) != 3)
 		wanted->host[0] = '\0';

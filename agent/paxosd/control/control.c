@@ -201,7 +201,7 @@ static void answer_keys(void)
 			continue;
 		member = &packet.members[packet.n++];
 		member->id = id;
-		member->heard = self || heartbeat_host_known(said);
+		member->heard = self || said->from;
 		member->uses = self ? here.uses : said->host.key;
 		member->also = self ? here.also : said->host.also;
 	}

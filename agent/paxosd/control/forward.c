@@ -92,7 +92,7 @@ static void reach(struct log_client *link, int client,
 		connection_fails(link, "it does not respond");
 	} else if (!receive(link, answer)) {
 		answer->status = RELAY_DECLINED;
-		connection_fails(link, "its agent closed the connection, as versions before 1.4 do");
+		connection_fails(link, "its agent closed the connection");
 	}
 }
 

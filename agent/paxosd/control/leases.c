@@ -14,7 +14,7 @@
 #include "runtime/wait.h"
 
 #define NS_PER_MS	1000000ULL
-#define REST_MS		2000	/* after a failure; an older agent always fails */
+#define REST_MS		2000	/* after a failure */
 
 /* On failure, the connection is closed. */
 static bool exchange(struct log_client *link, const struct control_leases *request,

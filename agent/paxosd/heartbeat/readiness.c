@@ -22,7 +22,7 @@ uint8_t readiness_own(const struct group_state *state)
 
 bool readiness_suffices(const struct group_state *state, const struct heartbeat *said)
 {
-	if (!heartbeat_host_known(said))
+	if (!said->from)
 		return false;
 	if (said->readiness == HEARTBEAT_UNSAID)
 		return true;
@@ -56,7 +56,7 @@ void readiness_report(struct heart *heart, const struct group_state *state)
 			missing |= 1ULL << (id - 1);
 	}
 	/* After a failure, the next beat tries again. */
-	if (state->knows_unready && state->unready != ~ready)
+	if (state->unready != ~ready)
 		group_unready(&netlinks.heart, process.config.group, state->epoch, ~ready);
 	missing &= state->voters & ~heart->suspected;
 	if (missing)

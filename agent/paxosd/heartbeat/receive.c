@@ -95,6 +95,17 @@ static void drop(struct heart *heart, enum heartbeat_drop reason,
 			    heartbeat_drop_name(reason), count);
 }
 
+/* It counts as down, and so keeps the level where it is. The kernel does not serve it either. */
+static void refuse_outdated(struct heart *heart, uint8_t id)
+{
+	uint64_t count;
+
+	if (heart_complain(&heart->outdated[id], &count))
+		say_about(LOG_WARNING, SAY(.peer = id),
+			  "member %u is not served, because its agent or its loaded module is older than 1.6: upgrade that host, and reboot it. See upgrade.md",
+			  id);
+}
+
 /* Another host than member @id has sent a heartbeat from @address. */
 static void hear_other(struct heart *heart, uint8_t id,
 		       const union address *address)
@@ -185,7 +196,7 @@ static void challenge_source(struct heart *heart, enum link link,
 		return;
 	/* A member that refuses plain traffic must be heard, so that status can say so. */
 	size = heartbeat->encrypted ? heartbeat_encrypt(bytes, &bare, heart->filter.cipher) :
-				      heartbeat_pack(bytes, &bare, &heart->filter, true);
+				      heartbeat_pack(bytes, &bare, &heart->filter);
 	/* If it is lost, the next heartbeat causes another. */
 	route_send(bare.to, link, address, bytes, size);
 }
@@ -209,6 +220,10 @@ static void hear_on(struct heart *heart, enum link link,
 			heart_answer(heart, id, heartbeat->challenge);
 		else if (sender_judge_waiting(sender, address, agent_now()))
 			hear_other(heart, id, address);
+		return;
+	}
+	if (heartbeat_is_outdated(heartbeat)) {
+		refuse_outdated(heart, id);
 		return;
 	}
 	/* Even one that echoes an outdated challenge was not lost. */

@@ -27,19 +27,16 @@ static void send_one(struct heart *heart, const struct config_member *member,
 	uint8_t bytes[HEARTBEAT_SIZE_MAX];
 	char name[ADDRESS_NAME_SIZE];
 	uint64_t count;
-	bool more, sent;
+	bool sent;
 	size_t size;
 
 	heartbeat->to = member->id;
-	heartbeat->word.flags |= HEARTBEAT_PROVES;
 	heartbeat->challenge = challenge_own(challenge);
 	if (!heartbeat->answer)
 		heartbeat->echo = challenge->theirs;
-	/* Older builds read no longer ones. */
-	more = heartbeat->echo || transport.said[member->id].word.flags & HEARTBEAT_READS;
 	heartbeat->count = ++heart->sent[member->id];
 	subsystem_announce(&replica.snapshots, heartbeat->count, heartbeat->host.subsystem);
-	size = heartbeat_pack(bytes, heartbeat, &heart->filter, more);
+	size = heartbeat_pack(bytes, heartbeat, &heart->filter);
 	sent = send_second(heart, member->id, bytes, size);
 	if (!route_send(member->id, LINK_FIRST, &member->heartbeat, bytes, size) || sent)
 		return;
@@ -125,7 +122,6 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 		heartbeat.durable = state->untold & 1ULL << (member->id - 1) ?
 				    0 : state->durable;
 		election_driver_fill(&heart->driver, kind, &heartbeat);
-		/* A leader of version 1.5 promotes whoever asks. */
 		if (membership.wants && readiness_suffices(state, &heartbeat) &&
 		    !(state->voters & 1ULL << (config->self - 1)))
 			heartbeat.word.flags |= HEARTBEAT_WANTS;

@@ -54,7 +54,7 @@ void sighting_hear(struct heart *heart,
 	/* Family and scope are this host's. */
 	union address address = transport.heart_place;
 
-	if (!member || !state->knows_roaming)
+	if (!member)
 		return;
 	address_set_port(&address, ntohs(sighting->port));
 	if (address.any.sa_family == AF_INET)

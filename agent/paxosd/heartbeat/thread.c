@@ -256,7 +256,7 @@ static void report(struct heart *heart)
 			.checksum = said->checksum,
 			.mark = said->mark,
 			/* In the epochs before its generation, a host cannot tell its build. */
-			.build = heart->driver.state.levels && heartbeat_host_known(said) &&
+			.build = heart->driver.state.levels && said->from &&
 				 said->epoch >= said->life >> 32 ? said->host.build : NULL,
 			.level = said->host.levels ? said->host.levels - 1 : 0,
 		};

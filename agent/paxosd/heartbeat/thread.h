@@ -69,6 +69,7 @@ struct heart {
 	uint64_t has_second;
 	uint64_t copy_heard;
 	struct complaint unsent[PAXOS_NL_MEMBERS_MAX + 1];
+	struct complaint outdated[PAXOS_NL_MEMBERS_MAX + 1];
 };
 
 /* receive.c: is it time to print it? Then *count says how often it came. */

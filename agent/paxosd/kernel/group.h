@@ -29,6 +29,8 @@ struct group_peer {
 /* Results are 0 or a negative errno, with netlink->error set. */
 /* Can the module encrypt? 1, 0 or a negative errno. No group has to exist. */
 int group_can_encrypt(struct netlink *netlink);
+/* Is the loaded module older than 1.6? @netlink must not be attached. */
+bool group_module_is_outdated(struct netlink *netlink, uint32_t group);
 /* @joins: no configuration names this host yet. */
 int group_add(struct netlink *netlink, const struct config *config, bool joins,
 	      uint32_t generation);
@@ -36,9 +38,8 @@ int group_add(struct netlink *netlink, const struct config *config, bool joins,
 int group_set(struct netlink *netlink, const struct config *config);
 int group_memory(struct netlink *netlink, const struct config *config);
 int group_roaming(struct netlink *netlink, const struct config *config);
-/* -EOPNOTSUPP, without netlink->error: the module is too old. */
 int group_dscp(struct netlink *netlink, const struct config *config);
-/* Set all second addresses. -EOPNOTSUPP: the module is too old. */
+/* Set all second addresses. */
 int group_links(struct netlink *netlink, const struct config *config);
 /* If member @id is silent, have the kernel look for it at @address. */
 int group_hint(struct netlink *netlink, uint32_t group, uint8_t id,
@@ -85,7 +86,7 @@ struct group_space {
 
 int group_space(struct netlink *netlink, uint32_t group,
 		const struct group_space *space);
-/* Leave the errno of a failed write in the kernel. Older modules refuse it. */
+/* Leave the errno of a failed write in the kernel. */
 int group_disk_error(struct netlink *netlink, uint32_t group, uint32_t agent, int error);
 
 /* The disk of member @id was at @durable, as it once said. */

@@ -56,7 +56,7 @@ void ram_list(uint64_t now, struct control_ram *list)
 			member->mib = ram_measure();
 			continue;
 		}
-		member->heard = heartbeat_host_known(&transport.said[id]) &&
+		member->heard = transport.said[id].from &&
 				!detector_suspects(&membership.detector, id, now / 1000);
 		member->mib = transport.said[id].host.ram;
 	}

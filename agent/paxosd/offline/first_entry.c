@@ -48,7 +48,7 @@ uint32_t first_entry(const char *kind, const struct predecessor *predecessors, u
 	add(&writer, KV_PUT, PAXOS_KEYS_INERT, kind);
 	for (i = 0; !copy && i < n; i++)
 		add_predecessor(&writer, &predecessors[i]);
-	/* The store may be full. Builds that predate reserves stop at this entry, which is safe. */
+	/* The store may be full. */
 	kv_entry_reserves(&writer, KV_RESERVES);
 	kv_entry_sign(&writer, 0, 0);
 	*bytes = entry;

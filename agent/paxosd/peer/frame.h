@@ -30,10 +30,10 @@
  * An empty RELAY comes first, and asks whether the other agent is ready.
  *
  * LEASES asks how long some leases have left, and TIMES is the answer:
- * member/lease_times.h. It may be repeated. Older agents hang up.
+ * member/lease_times.h. It may be repeated.
  *
  * HOW_FAR asks what the other kernel has promised and accepted, and REACH is the
- * answer: sync/repair/bound.h. Older agents hang up. An agent whose log is damaged sends
+ * answer: sync/repair/bound.h. An agent whose log is damaged sends
  * END before the first slot that it has lost.
  *
  * The network is hostile. Each frame ends with a SipHash-2-4 tag over its
@@ -45,7 +45,7 @@
  *
  * If either HELLO asks for encryption, all later frames use ChaCha20-Poly1305
  * (RFC 8439) instead: the frame's number is the nonce, and its header the
- * associated data. Older agents reject such a HELLO, and so get nothing.
+ * associated data.
  */
 
 #include <stdbool.h>

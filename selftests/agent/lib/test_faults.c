@@ -261,31 +261,17 @@ static void test_the_group_is_found(void **state)
 	assert_int_equal(version_of("a"), 0);
 }
 
-static void test_an_old_module_has_no_reserves(void **state)
-{
-	fake.attr_max = PAXOS_KV_A_BEFORE;
-	paxos_client_set_reserve(client, PAXOS_KV_RESERVE_ALL);
-	works(PUT("a", "1", .space = S("s/")));
-	works(REQUEST(KEEP, .lease = works(REQUEST(GRANT, .ttl = 1000))->lease));
-	assert_string_equal(show(works(REQUEST(LIST, .space = S("s/"), .key = S("a")))), "a=1");
-	assert_string_equal(show(works(REQUEST(WATCH, .space = S("s/"), .key = S("a"),
-					       .revision = 1))), "a=1");
-	assert_int_equal(version_of("s/a"), 1);
-	assert_false(works(REQUEST(INFO))->info.knows_full);
-}
-
 static void test_a_module_is_too_old(void **state)
 {
 	const struct paxos_result *result;
 
-	fake.attr_max = PAXOS_KV_A_AFTER;
-	paxos_client_set_reserve(client, PAXOS_KV_RESERVE_ALL);
+	inject(FAULT_REFUSE, WATCH, 1, -EINVAL, "Unknown attribute type");
 	result = fails(-EOPNOTSUPP, REQUEST(WATCH, .flags = PAXOS_F_RANGE));
 	assert_non_null(strstr(result->text, "module"));
-	assert_int_equal(kernel.requests[WATCH], 2);
+	assert_int_equal(kernel.requests[WATCH], 1);
 	inject(FAULT_REFUSE, GET, 1, -EOPNOTSUPP);
 	assert_non_null(strstr(fails(-EOPNOTSUPP, REQUEST(GET, .key = S("a")))->text, "module"));
-	inject(FAULT_REFUSE, TXN, 2, -ERANGE, "integer out of range");
+	inject(FAULT_REFUSE, TXN, 1, -ERANGE, "integer out of range");
 	fails(-EOPNOTSUPP, PUT("a", "1"));
 }
 
@@ -335,7 +321,6 @@ int main(void)
 		TEST(test_a_follower_outlives_a_reload),
 		TEST(test_the_module_is_gone),
 		TEST(test_the_group_is_found),
-		TEST(test_an_old_module_has_no_reserves),
 		TEST(test_a_module_is_too_old),
 		TEST(test_compacted),
 		TEST(test_unrecoverable),

@@ -131,12 +131,6 @@ static void test_large_values_can_be_left_out(void **state)
 
 static void test_each_refusal_says_why(void **state)
 {
-	fake.attr_max = PAXOS_KV_A_TOOK;
-	assert_non_null(strstr(fails(-EMSGSIZE, PUT_LARGE("a", MOST))->text, "module"));
-	put("a", 100);
-	assert_whole(works(REQUEST(GET, .key = S("a")))->pairs, 100);
-	assert_int_equal(kernel.sends, 2);
-	fake.attr_max = PAXOS_KV_A_MAX;
 	kernel.buffer = SMALL_BUFFER;
 	client = client_new(1);
 	assert_non_null(strstr(fails(-EMSGSIZE, PUT_LARGE("a", MOST))->text, "wmem_max"));
@@ -148,10 +142,8 @@ static void test_a_follower_outlives_an_upgrade_of_the_module(void **state)
 {
 	struct outcome follow;
 
-	fake.attr_max = PAXOS_KV_A_TOOK;
 	submit(&follow, REQUEST(WATCH, .flags = ALL | PAXOS_F_FOLLOW, .revision = 1,
 				.timeout = 100));
-	fake.attr_max = PAXOS_KV_A_MAX;
 	fake.kv_family++;
 	run(200);
 	client = client_new(1);

@@ -5,7 +5,6 @@
 #define LONGEST		PAXOS_KV_LONG_KEY_MAX
 #define ALL		PAXOS_F_PREFIX
 #define ON_ALL(what)	REQUEST(TXN, ITEMS(paxos_do(THEN, PAXOS_KV_OPERATION_##what, S(""))))
-#define OLD_MODULE	PAXOS_KV_A_FAILED	/* the last attribute of 1e1d7c9 */
 
 #define says(words, result) assert_non_null(strstr((result)->text, words))
 
@@ -80,16 +79,9 @@ static void test_the_prefixes_of_recipes_have_none(void **state)
 	works(PUT(filler(1024), "", .space = S("etcd/lock/")));
 }
 
-static void test_a_refusal_names_the_limit_and_the_remedy(void **state)
+static void test_the_longest_key_can_be_asked_for(void **state)
 {
 	paxos_client_set_long_keys(client, true);
-	fake.attr_max = OLD_MODULE;
-	says("1024 bytes with the loaded module: upgrade it",
-	     fails(-ENAMETOOLONG, PUT(filler(1025), "")));
-	works(PUT("a", "", .flags = PAXOS_F_BULK));
-	assert_int_equal(kernel.sends, 1);
-	assert_int_equal(paxos_client_key_max(client), PAXOS_KV_KEY_MAX);
-	fake.attr_max = PAXOS_KV_A_MAX;
 	assert_false(works(REQUEST(GET, .key = S(filler(LONGEST))))->n_pairs);
 }
 
@@ -102,9 +94,6 @@ static void test_a_transaction_is_bulk_only_if_it_says_so(void **state)
 	fails(-EMSGSIZE, &txn);
 	txn.flags = PAXOS_F_BULK;
 	works(&txn);
-	fake.attr_max = OLD_MODULE;
-	client = client_new(1);
-	says("with the loaded module", fails(-EMSGSIZE, &txn));
 	txn.n_items = 8;
 	says("8388608", fails(-EMSGSIZE, &txn));
 	fails(-EINVAL, REQUEST(GET, .flags = PAXOS_F_BULK));
@@ -133,7 +122,7 @@ int main(void)
 		TEST(test_every_request_takes_long_keys),
 		TEST(test_another_client_is_never_given_one),
 		TEST(test_the_prefixes_of_recipes_have_none),
-		TEST(test_a_refusal_names_the_limit_and_the_remedy),
+		TEST(test_the_longest_key_can_be_asked_for),
 		TEST(test_a_transaction_is_bulk_only_if_it_says_so),
 		TEST(test_the_initial_limit_gives_way_to_any_other),
 	};

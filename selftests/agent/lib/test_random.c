@@ -194,9 +194,8 @@ static void try_seed(void)
 	kernel.buffer = seed % 2 ? SMALL_BUFFER : INT32_MAX;
 	kernel.draw = draw;
 	paxos_client_set_reserve(client, seed % 3 ? 0 : PAXOS_KV_RESERVE_PLACES);
-	fake.attr_max = seed % 6 ? PAXOS_KV_A_MAX : PAXOS_KV_A_BEFORE;
 	/* Then most reads have to fetch values. */
-	if (seed % 6 && seed % 4 < 2) {
+	if (seed % 4 < 2) {
 		kernel.draw = NULL;
 		fill("k-", 2, 40000);
 		kernel.draw = draw;

@@ -132,8 +132,6 @@ static void test_nested_transactions(void **state)
 	fails(-ERANGE, REQUEST(TXN, ITEMS(MARK(READABLE, 99))));
 	fails(-EINVAL, REQUEST(TXN, ITEMS(MARK(NEST, 0))));
 	fails(-EINVAL, REQUEST(TXN, ITEMS(MARK(NEST, 1), VALUES_ARE("b", 2), MARK(END, 0))));
-	fake.attr_max = PAXOS_KV_A_TOOK;
-	fails(-EOPNOTSUPP, REQUEST(TXN, ITEMS(touch)));
 }
 
 #define KEYED(operation, name, count) \

@@ -79,8 +79,6 @@ static void test_what_cannot_be_narrowed_is_refused(void **state)
 
 	assert_int_equal(narrow_to("dl"), -EINVAL);
 	assert_int_equal(narrow_to(filler(1025)), -ENAMETOOLONG);
-	fake.attr_max = PAXOS_KV_A_INITIAL;
-	assert_int_equal(narrow_to("a/"), -EOPNOTSUPP);
 	works(PUT("b", ""));
 	submit(&waiting, REQUEST(WATCH, .key = S("b")));
 	assert_int_equal(narrow_to("a/"), -EBUSY);

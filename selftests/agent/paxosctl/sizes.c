@@ -21,7 +21,7 @@ static struct control_ram said;
 
 typeof(control_ask) __wrap_control_ask;
 
-/* In place of the agent; an older one hangs up. */
+/* In place of the agent. */
 int __wrap_control_ask(uint32_t group, uint32_t what, unsigned int ms, void *answer, size_t size,
 		       char *error, size_t room)
 {
@@ -67,7 +67,7 @@ static void unknown_ram_is_said_and_refuses_nothing(void **state)
 	said = (struct control_ram){ .n = 2, .members = { { 2, true, 0 }, { 3, false, 0 } } };
 	assert_int_equal(raised(64, 8192), EXIT_FINE);
 	text = complaint();
-	assert_non_null(strstr(text, "member 2 is unknown: its agent is older"));
+	assert_non_null(strstr(text, "member 2 is unknown: it does not say"));
 	assert_non_null(strstr(text, "member 3 is unknown: it is not responding"));
 	said.n = 0;
 	assert_int_equal(raised(64, 8192), EXIT_FINE);

@@ -9,7 +9,7 @@
 #include "paxosctl/monitor/status.h"
 #include "test.h"
 
-/* Member 1 of three has just started, on a module of version 1.3. */
+/* Member 1 of three has just started. */
 static const struct group_view started = {
 	.id = 7,
 	.self = 1,
@@ -49,8 +49,6 @@ static void a_host_that_catches_up_is_not_called_removed(void **state)
 
 	(void)state;
 	view.self = 4;
-	check_says(&view, EXIT_ERROR, "still joining, or was removed");
-	view.removed.known = true;
 	check_says(&view, EXIT_ERROR, "this host is joining");
 	view.wait = PAXOS_NL_WAIT_MEMBER;
 	check_says(&view, EXIT_ERROR, "this host is joining");

@@ -409,12 +409,6 @@ static void beat(struct electorate *electorate, uint8_t from, uint64_t set,
 			continue;
 		election_word(&host->election, to, kind, electorate->now * NS,
 			      &letter.word);
-		if (host->older && kind == ELECTION_BEAT)
-			letter.word.round = 0;
-		if (host->older) {
-			letter.word.kernels = 0;
-			letter.word.deaf = 0;
-		}
 		if (host->disk.began)
 			letter.word.writing = electorate->now -
 					      host->disk.began;

@@ -57,7 +57,6 @@ struct host {
 	bool learner;
 	bool stalled;		/* its disk */
 	bool deaf_kernel;	/* kernels' datagrams do not reach it */
-	bool older;		/* its agent reports neither round trips nor kernels */
 	uint64_t stalled_since;
 	unsigned int silence;	/* ms; 0: 7/2 intervals */
 	uint64_t beat;		/* when the agent's next heartbeat is due */

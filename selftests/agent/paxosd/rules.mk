@@ -12,8 +12,6 @@ $(AGENT_TESTS): $(B)/%: $(call safe,% $(addprefix selftests/agent/paxosd/,disk e
 	$(call link_safe,$(call wrap,$(AGENT_WRAPS)) -lcmocka $(PAXOSD_LIBS))
 
 $(B)/selftests/agent/paxosd/test_warnings: AGENT_WRAPS += say_about
-$(B)/selftests/agent/paxosd/test_links: AGENT_WRAPS += group_links heart_listen \
-	server_listen
 $(B)/selftests/agent/paxosd/test_wal_fill: AGENT_WRAPS += pthread_create pthread_join \
 	sem_wait
 $(B)/selftests/agent/paxosd/test_wal_summary: AGENT_WRAPS += segment_load

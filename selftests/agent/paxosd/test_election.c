@@ -802,10 +802,9 @@ static void test_after_any_faults_a_leader_comes_and_stays(void **state)
  */
 static void assert_elects(unsigned int n, unsigned int interval,
 			  unsigned int delay, unsigned int fsync,
-			  uint64_t older, unsigned int limit)
+			  unsigned int limit)
 {
 	unsigned int seed, campaigns = 0;
-	uint8_t id;
 
 	for (seed = 1; seed <= 10; seed++) {
 		electorate_free(&world);
@@ -813,8 +812,6 @@ static void assert_elects(unsigned int n, unsigned int interval,
 		world.delay = delay;
 		world.jitter = 2 + delay / 20;
 		world.fsync = fsync;
-		for (id = 1; id <= n; id++)
-			world.hosts[id].older = older >> (id - 1) & 1;
 		assert_true(electorate_await(&world, limit) < limit);
 		electorate_run(&world, 5000);
 		assert_int_equal(world.changes, 1);
@@ -834,29 +831,21 @@ static void test_on_any_link_that_heartbeats_pass_a_leader_comes(void **state)
 
 	(void)state;
 	for (delay = 25; delay <= 425; delay += 100) {
-		assert_elects(3, 100, delay, 10, 0, 8000);
-		assert_elects(5, 10, delay, 10, 0, 8000);
+		assert_elects(3, 100, delay, 10, 8000);
+		assert_elects(5, 10, delay, 10, 8000);
 	}
-	assert_elects(3, 1000, 425, 10, 0, 12000);
-}
-
-/* Who can be measured only by what it answers. */
-static void test_beside_older_agents_round_trips_are_learned_too(void **state)
-{
-	(void)state;
-	assert_elects(3, 100, 220, 10, 0x3, 12000);
-	assert_elects(5, 100, 220, 10, 0x1f, 12000);
+	assert_elects(3, 1000, 425, 10, 12000);
 }
 
 /* Two writes one after the other, each of which may wait for another. */
 static void test_a_slow_disk_takes_no_second_campaign(void **state)
 {
 	(void)state;
-	assert_elects(3, 100, 1, 300, 0, 2000);
-	assert_elects(5, 100, 1, 300, 0, 2000);
-	assert_elects(3, 10, 1, 300, 0, 2000);
-	assert_elects(5, 100, 1, 800, 0, 4000);
-	assert_elects(3, 100, 220, 300, 0, 4000);
+	assert_elects(3, 100, 1, 300, 2000);
+	assert_elects(5, 100, 1, 300, 2000);
+	assert_elects(3, 10, 1, 300, 2000);
+	assert_elects(5, 100, 1, 800, 4000);
+	assert_elects(3, 100, 220, 300, 4000);
 }
 
 /* Its answer to a question of long ago says nothing of the network. */
@@ -914,7 +903,6 @@ int main(void)
 		TEST(who_keeps_losing_gives_way),
 		TEST(after_any_faults_a_leader_comes_and_stays),
 		TEST(on_any_link_that_heartbeats_pass_a_leader_comes),
-		TEST(beside_older_agents_round_trips_are_learned_too),
 		TEST(a_slow_disk_takes_no_second_campaign),
 		TEST(who_slept_through_a_question_is_not_far_away),
 		TEST(short_intervals_are_fast),

@@ -39,9 +39,8 @@ static void test_only_this_lifes_echo_is_believed(void **state)
 	heartbeat.echo = challenge_raise(&life, &heartbeat, CHALLENGE_FIRST_LINK, NOW);
 	assert_true(challenge_is_met(&life, &heartbeat));
 	assert_false(challenge_is_met(&next, &heartbeat));
-	/* A released agent cannot echo. */
 	heartbeat = (struct heartbeat){ 0 };
-	assert_true(challenge_is_met(&next, &heartbeat));
+	assert_false(challenge_is_met(&next, &heartbeat));
 }
 
 static void test_challenges_are_limited_by_path(void **state)
@@ -77,14 +76,13 @@ static void test_an_answer_stands_in_for_one_heartbeat(void **state)
 	assert_false(challenge_learn(&challenge, &answer));
 }
 
-enum peer { UNHEARD = -3, OLD_AGENT, OLD_MODULE };
+enum peer { UNHEARD = -2, OLD_MODULE };
 
 /* @peer: one of the above, or its mode. */
 static void hear(int peer)
 {
 	transport.said[2] = (struct heartbeat) {
 		.from = peer == UNHEARD ? 0 : 2,
-		.word.flags = peer > OLD_AGENT ? HEARTBEAT_PROVES : 0,
 		.host.encryption = peer >= 0 ? 1 + peer : peer == OLD_MODULE,
 		.host.kernel_encrypts = peer >= 0,
 	};
@@ -100,7 +98,6 @@ static void test_reloads(void **state)
 	} cases[] = {
 		{ NO, SEND, NO, true, true, NULL },
 		{ NO, SEND, UNHEARD, false, false, NULL },
-		{ NO, SEND, OLD_AGENT, true, true, "the agent of member 2 does not support" },
 		{ NO, YES, OLD_MODULE, false, false, "the module of member 2 does not support" },
 		{ NO, YES, SEND, true, true, NULL },
 		{ SEND, YES, NO, true, false, "member 2 still sends plain" },
@@ -108,11 +105,11 @@ static void test_reloads(void **state)
 		{ SEND, YES, NO, false, false, NULL },
 		{ SEND, YES, UNHEARD, false, true, "member 2 has not been heard" },
 		{ SEND, YES, UNHEARD, true, false, NULL },
-		{ YES, SEND, OLD_AGENT, true, true, NULL },
+		{ YES, SEND, OLD_MODULE, true, true, NULL },
 		{ SEND, NO, YES, true, true, "member 2 refuses plain" },
 		{ SEND, NO, UNHEARD, false, true, "member 2 has not been heard" },
 		{ YES, NO, YES, false, false, NULL },
-		{ SEND, NO, OLD_AGENT, true, true, NULL },
+		{ SEND, NO, OLD_MODULE, true, true, NULL },
 	};
 	unsigned int i;
 
@@ -146,7 +143,7 @@ static void test_warnings(void **state)
 	assert_string_equal(warning(SEND, NO, false, NOW), "");
 	assert_string_equal(warning(YES, UNHEARD, true, NOW), "");
 	assert_non_null(strstr(warning(NO, YES, false, NOW), "member 2 refuses"));
-	assert_non_null(strstr(warning(SEND, OLD_AGENT, false, NOW), "agent of member 2 cannot"));
+	assert_non_null(strstr(warning(SEND, OLD_MODULE, false, NOW), "module of member 2 cannot"));
 	transport.encryption.last[2] = NOW;
 	assert_non_null(strstr(warning(YES, UNHEARD, true, NOW), "member 2 is running, but"));
 	assert_string_equal(warning(YES, YES, false, NOW), "");

@@ -51,7 +51,7 @@ static enum heartbeat_drop hear(const struct heartbeat *heartbeat)
 {
 	struct heartbeat heard;
 
-	wire_size = heartbeat_encode(wire, heartbeat, filter.key, true);
+	wire_size = heartbeat_encode(wire, heartbeat, filter.key);
 	return heartbeat_decode(&filter, &heard, wire, wire_size);
 }
 
@@ -108,7 +108,7 @@ static void test_round_trip(void **state)
 
 	(void)state;
 	memset(&heard, 0xff, sizeof(heard));
-	wire_size = heartbeat_encode(wire, &sent, filter.key, true);
+	wire_size = heartbeat_encode(wire, &sent, filter.key);
 	assert_int_equal(heartbeat_decode(&filter, &heard, wire, wire_size),
 			 HEARTBEAT_FINE);
 	assert_int_equal(heard.from, sent.from);
@@ -128,7 +128,7 @@ static void test_round_trip(void **state)
 	assert_int_equal(heard.late, sent.late);
 	assert_int_equal(heard.word.kind, sent.word.kind);
 	assert_int_equal(heard.word.leader, sent.word.leader);
-	assert_int_equal(heard.word.flags, sent.word.flags | HEARTBEAT_READS);
+	assert_int_equal(heard.word.flags, sent.word.flags | HEARTBEAT_READS | HEARTBEAT_PROVES);
 	assert_int_equal(heard.word.priority, sent.word.priority);
 	assert_int_equal(heard.word.ballot, sent.word.ballot);
 	assert_int_equal(heard.word.hears, sent.word.hears);
@@ -147,7 +147,7 @@ static void test_short_and_long(void **state)
 	size_t size;
 
 	(void)state;
-	wire_size = heartbeat_encode(wire, &sent, filter.key, true);
+	wire_size = heartbeat_encode(wire, &sent, filter.key);
 	for (size = 0; size <= HEARTBEAT_SIZE_MAX + 1; size++) {
 		if (size == wire_size)
 			continue;
@@ -169,7 +169,7 @@ static void test_every_flipped_bit(void **state)
 	unsigned int bit;
 
 	(void)state;
-	wire_size = heartbeat_encode(wire, &sent, filter.key, true);
+	wire_size = heartbeat_encode(wire, &sent, filter.key);
 	for (bit = 0; bit < 8 * wire_size; bit++) {
 		wire[bit / 8] ^= 1 << bit % 8;
 		assert_int_equal(heartbeat_decode(&filter, &heard, wire,
@@ -202,15 +202,19 @@ static void test_released_build(void **state)
 	assert_true(heard.word.ballot == sent.word.ballot);
 	assert_int_equal(heard.host.levels, 0);
 	assert_string_equal(heard.host.build, "");
-	assert_false(heard.word.flags & HEARTBEAT_READS);
+	assert_true(heartbeat_is_outdated(&heard));
 
-	/* It gets the same from here, but for a flag that it ignores. */
-	wire_size = heartbeat_encode(wire, &sent, filter.key, false);
-	assert_int_equal(wire_size, sizeof(bytes));
+	/* The beginning is still the same, but for two flags. */
+	heartbeat_encode(wire, &sent, filter.key);
 	assert_int_equal(wire[offsetof(struct heartbeat_wire, flags)],
-			 12 | HEARTBEAT_READS);
+			 12 | HEARTBEAT_READS | HEARTBEAT_PROVES);
 	wire[offsetof(struct heartbeat_wire, flags)] = 12;
 	assert_memory_equal(wire, bytes, sizeof(bytes) - HEARTBEAT_TAG_SIZE);
+
+	/* Version 1.6 may say nothing yet, or 1 while it joins. */
+	heard.word.flags |= HEARTBEAT_PROVES;
+	for (heard.host.levels = 0; heard.host.levels < 9; heard.host.levels++)
+		assert_int_equal(heartbeat_is_outdated(&heard), "..yyyyy.."[heard.host.levels] == 'y');
 }
 
 /* Later builds add fields at the end. */
@@ -223,7 +227,7 @@ static void test_later_build(void **state)
 		.build = "2.0-rc1", .levels = 9, .level = 7, .key = 5, .also = 6,
 		.ram = 70000,
 	};
-	wire_size = heartbeat_encode(wire, &sent, filter.key, true) -
+	wire_size = heartbeat_encode(wire, &sent, filter.key) -
 		    HEARTBEAT_TAG_SIZE;
 	memset(wire + wire_size, 0xff, 40);
 	wire_size += 40;
@@ -252,7 +256,7 @@ static void test_two_keys(void **state)
 	heartbeat_key(derived, other, cluster);
 	assert_int_not_equal(heartbeat_key_id(derived),
 			     heartbeat_key_id(filter.key));
-	wire_size = heartbeat_encode(wire, &sent, derived, true);
+	wire_size = heartbeat_encode(wire, &sent, derived);
 	memcpy(filter.also, derived, sizeof(derived));
 	assert_int_equal(heartbeat_decode(&filter, &heard, wire, wire_size),
 			 HEARTBEAT_TAG);
@@ -271,17 +275,17 @@ static void test_other_key_or_cluster(void **state)
 	memcpy(other, key, sizeof(other));
 	other[0] ^= 1;
 	heartbeat_key(derived, other, cluster);
-	wire_size = heartbeat_encode(wire, &sent, derived, true);
+	wire_size = heartbeat_encode(wire, &sent, derived);
 	assert_int_equal(heartbeat_decode(&filter, &heard, wire, wire_size),
 			 HEARTBEAT_TAG);
 	memcpy(other, cluster, sizeof(other));
 	other[15] ^= 1;
 	heartbeat_key(derived, key, other);
-	wire_size = heartbeat_encode(wire, &sent, derived, true);
+	wire_size = heartbeat_encode(wire, &sent, derived);
 	assert_int_equal(heartbeat_decode(&filter, &heard, wire, wire_size),
 			 HEARTBEAT_TAG);
 	/* Nor the group's key itself. */
-	wire_size = heartbeat_encode(wire, &sent, key, true);
+	wire_size = heartbeat_encode(wire, &sent, key);
 	assert_int_equal(heartbeat_decode(&filter, &heard, wire, wire_size),
 			 HEARTBEAT_TAG);
 }
@@ -305,7 +309,7 @@ static void test_version_group_member(void **state)
 	struct heartbeat sent = sample(1, 1), heard;
 
 	(void)state;
-	wire_size = heartbeat_encode(wire, &sent, filter.key, true);
+	wire_size = heartbeat_encode(wire, &sent, filter.key);
 	wire[0] = HEARTBEAT_ENCRYPTED + 1;
 	crypto_shorthash(wire + wire_size - HEARTBEAT_TAG_SIZE, wire,
 			 wire_size - HEARTBEAT_TAG_SIZE, filter.key);
@@ -362,7 +366,7 @@ static void test_proof_with_and_without_digests(void **state)
 	for (i = 0; i < 4; i++) {
 		filter.encryption = i & 1;
 		strcpy(sent.digests.name, i & 2 ? "kv" : "");
-		wire_size = heartbeat_pack(wire, &sent, &filter, true);
+		wire_size = heartbeat_pack(wire, &sent, &filter);
 		assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_FINE);
 		assert_int_equal(heard.encrypted, i & 1);
 		assert_int_equal(heard.challenge, sent.challenge);
@@ -385,7 +389,7 @@ static void test_reach_follows_the_proof(void **state)
 		/* Without it, the heartbeat is that of a released agent. */
 		sent.word.kernels = i & 4 ? 0 : 1ULL << 63 | 2;
 		sent.word.deaf = i & 4 ? 0 : 1ULL << 62 | 4;
-		wire_size = heartbeat_pack(wire, &sent, &filter, true);
+		wire_size = heartbeat_pack(wire, &sent, &filter);
 		assert_int_equal(heartbeat_open(&filter, &heard, wire, wire_size), HEARTBEAT_FINE);
 		assert_int_equal(heard.word.kernels, sent.word.kernels);
 		assert_int_equal(heard.word.deaf, sent.word.deaf);
@@ -403,9 +407,9 @@ static void test_encrypted(void **state)
 	(void)state;
 	strcpy(sent.host.build, "a marker");
 	filter.encryption = PAXOS_NL_ENCRYPTION_SEND;
-	wire_size = heartbeat_pack(wire, &sent, &filter, false);
+	wire_size = heartbeat_pack(wire, &sent, &filter);
 	assert_null(memmem(wire, wire_size, "a marker", 8));
-	heartbeat_pack(again, &sent, &filter, false);
+	heartbeat_pack(again, &sent, &filter);
 	assert_memory_not_equal(wire + 1, again + 1, HEARTBEAT_NONCE_SIZE);
 	for (bit = 0; bit < 8 * wire_size; bit++) {
 		wire[bit / 8] ^= 1 << bit % 8;

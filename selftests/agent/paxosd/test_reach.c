@@ -258,36 +258,6 @@ static void test_a_stalled_leader_strands_nobody(void **state)
 	check(leader_stays());
 }
 
-static void test_older_agents_cause_no_flapping(void **state)
-{
-	(void)state;
-	for (seed = 0; seed < 4 * FAULTS; seed++) {
-		start(3, seed / FAULTS % 2 ? 100 : 0);
-		world.hosts[seed < 2 * FAULTS ? 2 : 3].older = true;
-		block(1, 2, seed % FAULTS);
-		check(recovers() || seed % FAULTS != ALL_CUT);
-		electorate_run(&world, 30000);
-		check(world.changes <= 1);
-	}
-}
-
-/* Member 2 seems to reach all, but its kernel reaches only the leader's. */
-static void test_an_older_agent_that_cannot_lead_is_tried_once(void **state)
-{
-	uint8_t id;
-
-	(void)state;
-	start(5, 100);
-	for (id = 2; id <= 5; id++) {
-		electorate_set(&world, id, 1, id == 2);
-		world.hosts[id].older = true;
-		block(2, id, KERNELS_CUT);
-	}
-	block(1, 5, KERNELS_CUT);
-	electorate_run(&world, 30000);
-	check(world.transfers == 1 && electorate_leader(&world) == 1);
-}
-
 #define TEST(name) cmocka_unit_test_teardown(test_##name, teardown)
 
 /* The argument is the number of random networks. */
@@ -306,8 +276,6 @@ int main(int argc, char **argv)
 		TEST(a_brief_suspicion_of_the_hub_does_not_restart_the_wait),
 		TEST(a_learner_counts_too),
 		TEST(a_stalled_leader_strands_nobody),
-		TEST(older_agents_cause_no_flapping),
-		TEST(an_older_agent_that_cannot_lead_is_tried_once),
 	};
 
 	if (argc > 1)

@@ -219,17 +219,12 @@ static void test_wire(void **state)
 	size_t size;
 
 	(void)state;
-	size = heartbeat_encode(bytes, &sent, filter.key, true);
+	size = heartbeat_encode(bytes, &sent, filter.key);
 	assert_int_equal(heartbeat_open(&filter, &got, bytes, size), HEARTBEAT_FINE);
 	assert_memory_equal(&got.digests.points, &sent.digests.points, sizeof(got.digests.points));
 	assert_string_equal(got.digests.name, "kv");
 	assert_int_equal(got.digests.version, 3);
 	assert_int_equal(got.digests.stand, STAND_TRUSTED);
-
-	size = heartbeat_encode(bytes, &sent, filter.key, false);
-	assert_int_equal(size, HEARTBEAT_SIZE_MIN);
-	assert_int_equal(heartbeat_open(&filter, &got, bytes, size), HEARTBEAT_FINE);
-	assert_string_equal(got.digests.name, "");
 }
 
 int main(void)

@@ -155,7 +155,7 @@ int genl_receive(struct sk_buff *skb, const struct nlmsghdr *header, struct netl
 		op++;
 	if (op == family->ops + family->n_ops || (dump ? !op->dumpit : !op->doit))
 		return -EOPNOTSUPP;
-	info = malloc(sizeof(*info) + (op->maxattr + 1) * sizeof(info->attrs[0]));
+	info = calloc(1, sizeof(*info) + (op->maxattr + 1) * sizeof(info->attrs[0]));
 	*info = (struct genl_info){
 		.snd_seq = header->nlmsg_seq,
 		.snd_portid = NETLINK_CB(skb).portid,
@@ -164,8 +164,9 @@ int genl_receive(struct sk_buff *skb, const struct nlmsghdr *header, struct netl
 		.attrs = (void *)(info + 1),
 		.extack = extack,
 	};
-	error = nla_parse(info->attrs, op->maxattr, nlmsg_attrdata(header, GENL_HDRLEN),
-			  nlmsg_len(header) - GENL_HDRLEN, op->policy, true, extack);
+	error = nla_parse(info->attrs, min(op->maxattr, this_host->last_attribute ?: op->maxattr),
+			  nlmsg_attrdata(header, GENL_HDRLEN), nlmsg_len(header) - GENL_HDRLEN,
+			  op->policy, true, extack);
 	if (!error && dump)
 		return netlink_dump_start(skb, &(struct netlink_callback){
 			.skb = skb,

@@ -27,6 +27,7 @@ struct kernel {
  * @stall_one_in: how often that takes up to 20 ms instead; 0: never
  * @allocation_one_in: how often a kernel allocation fails that may fail; 0: never
  * @fragmented: the kernel has no contiguous memory above 16 KiB
+ * @last_attribute: if not 0, its netlink families know none after this
  * @paused_until: nothing runs on it before then
  * @lacks_cipher: the next kernel that it boots cannot encrypt
  * @kernel: NULL while the power is off
@@ -42,6 +43,7 @@ struct host {
 	uint64_t jitter;
 	unsigned int stall_one_in, allocation_one_in;
 	bool fragmented, lacks_cipher;
+	unsigned int last_attribute;
 	uint64_t paused_until;
 	struct disk *disk;
 	const struct kernel *kernel;

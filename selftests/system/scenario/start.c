@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Laws 2 and 3: what is on the disk when the agent starts a group, or takes over one that runs. */
 
+#include <linux/paxos.h>
 #include "scenario.h"
 
 #define COPY "/var/backups/state"
@@ -21,6 +22,24 @@ SCENARIO(the_session_is_on_the_disk_before_the_group_starts)
 		UNTIL(is(1, "state", "running"));
 		CHECK(state(1, "incarnation") > incarnation);
 	}
+}
+
+/* The last attribute of version 1.5 is PAXOS_A_BEHIND. */
+SCENARIO(an_agent_refuses_a_module_older_than_the_last_release)
+{
+	found(3, "");
+	power_off(3);
+	hosts[3].last_attribute = PAXOS_A_BEHIND;
+	NODE(3)->wounded = true;
+	node_switch_on(NODE(3));
+	UNTIL(logged(3, "the loaded module paxos is older than 1.6"));
+	UNTIL(NODE(3)->refused);
+	CHECK(!is(3, "state", "running"));
+	NODE(3)->wounded = false;
+	power_off(3);
+	hosts[3].last_attribute = 0;
+	power_on(3);
+	check_fine();
 }
 
 /* The first PULL reports the end of the log as durable. */

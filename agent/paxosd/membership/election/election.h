@@ -48,7 +48,7 @@ enum election_flag {
  *	the Ask; else from round_trip_tell()
  * @ballot: of the leader that the sender's kernel follows, or its own
  * @hears: set of the agents that the sender hears
- * @kernels: set of the kernels that the sender's kernel hears; 0 from an older agent
+ * @kernels: set of the kernels that the sender's kernel hears
  * @deaf: set of the members that told the sender that they miss the receiver's kernel
  * @commit: as in the heartbeat
  * @writing: ms that the sender's disk has been busy with one write
@@ -138,7 +138,6 @@ struct election_kernel {
  * @wider_since: since when it reaches more than this member, 0: it does not
  * @wider_at: when that was last seen
  * @narrower_at: when it last missed a member that this one reached as the leader
- * @offered_at: when TRANSFER was last called for it
  */
 struct election_peer {
 	struct election_word word;
@@ -153,7 +152,6 @@ struct election_peer {
 	uint64_t wider_since;
 	uint64_t wider_at;
 	uint64_t narrower_at;
-	uint64_t offered_at;
 };
 
 /**

@@ -60,7 +60,7 @@ void health_hear(const struct heartbeat *heartbeat, const struct group_state *st
 	health.lives[id] = heartbeat->life;
 	if (vitals->datagrams)
 		return;
-	/* This is all that an older agent tells. */
+	/* Until its first vitals come, this is all that is known. */
 	vitals->stalled = heartbeat->writing;
 	vitals->wants = !!(heartbeat->word.flags & HEARTBEAT_WANTS);
 	vitals->unable = heartbeat->commit + state->log_size < state->commit ? UNABLE_BEHIND :

@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include "storage/snapshot/names.h"
 
-#define AWAITED_NEW	"awaited-new.snapshot"	/* older builds know it, too */
+#define AWAITED_NEW	"awaited-new.snapshot"
 
 bool snapshot_has(const struct snapshot_content *content, const char *name)
 {

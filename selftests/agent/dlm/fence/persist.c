@@ -3,7 +3,7 @@
  * Change a disk's persistent reservations behind the back of paxos-dlm.
  *
  * usage: persist DEVICE register KEY
- *        persist DEVICE join KEY	register and reserve, as older releases do
+ *        persist DEVICE join KEY	register and reserve
  *        persist DEVICE own KEY	reserve it as another program would
  *        persist DEVICE clear KEY	remove all keys, and the reservation
  */

@@ -149,20 +149,6 @@ static int propose(struct request *request, struct kv_writer *writer)
 	return error;
 }
 
-static const char *size_limit(const struct kv_writer *writer)
-{
-	if (writer->large)
-		return "a value has at most 1572864 bytes, and a transaction 1638400";
-	return "a transaction has at most 32768 bytes";
-}
-
-static const char *count_limit(const struct kv_writer *writer)
-{
-	if (writer->large || writer->nests > KV_NESTS_MAX)
-		return "a section has at most 32767 items and 256 nested transactions";
-	return "a section has at most 512 items";
-}
-
 static int item_refuse(struct request *request, const struct kv_writer *writer)
 {
 	if (!writer->err)
@@ -171,9 +157,11 @@ static int item_refuse(struct request *request, const struct kv_writer *writer)
 		return refuse(request, writer->err,
 			      "a value has at most 1572864 bytes, a transaction 8388608, and a section 262143 items");
 	return refuse(request, writer->err, "%s",
-		      writer->err == -EMSGSIZE ? size_limit(writer) :
-		      writer->err == -E2BIG ? count_limit(writer) :
-					      "invalid transaction item, or items out of order");
+		      writer->err == -EMSGSIZE ?
+		      "a value has at most 1572864 bytes, and a transaction 1638400" :
+		      writer->err == -E2BIG ?
+		      "a section has at most 32767 items and 256 nested transactions" :
+		      "invalid transaction item, or items out of order");
 }
 
 static int parse_item(struct request *request, const struct nlattr *nest,
@@ -200,10 +188,6 @@ static int parse_item(struct request *request, const struct nlattr *nest,
 		item.value = mnl_attr_get_payload(part[PAXOS_KV_A_ITEM_VALUE]);
 		item.value_len = mnl_attr_get_payload_len(part[PAXOS_KV_A_ITEM_VALUE]);
 	}
-	/* The policy of an old module. */
-	if (fake.attr_max < PAXOS_KV_A_HELD &&
-	    (item.target > KV_ON_RANGE_LEASE || item.what > KV_GET_RANGE))
-		return refuse(request, -ERANGE, "integer out of range");
 	if (!part[PAXOS_KV_A_ITEM_SECTION] || !part[PAXOS_KV_A_ITEM_WHAT])
 		return refuse(request, -EINVAL,
 			      "an item needs a section, and a relation or operation");
@@ -226,7 +210,7 @@ int change_txn(struct request *request)
 {
 	struct kv_writer writer = {
 		.bytes = entry,
-		.large = fake_large(),
+		.large = true,
 		.bulk = number(request->attrs[PAXOS_KV_A_BULK]),
 		.long_keys = number(request->attrs[PAXOS_KV_A_LONG]),
 	};
@@ -250,7 +234,7 @@ int change_txn(struct request *request)
 
 static bool ram_holds(const struct kv_store *store, u64 limit)
 {
-	return !fake_large() || store_ram_holds(fake.ram >> 20, limit) || limit <= store->limit;
+	return store_ram_holds(fake.ram >> 20, limit) || limit <= store->limit;
 }
 
 int change_numbers(struct request *request)

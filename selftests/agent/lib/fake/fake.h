@@ -125,7 +125,6 @@ struct request {
  * @members: 1 to this
  * @restores: each changes the cluster id
  * @groups: 1 to this exist
- * @attr_max: the last attribute that paxos_kv knows; a lower one makes an old module
  * @ram: of each host, in bytes
  * @log_family, @kv_family: their numbers; 0: that module is not loaded
  * @now: in ms, as fake_tick() was told
@@ -136,7 +135,7 @@ struct request {
  * Only member_become() changes @states, @leader (0: none) and @ballot.
  */
 struct fake {
-	unsigned int members, groups, attr_max, restores;
+	unsigned int members, groups, restores;
 	u16 log_family, kv_family;
 	unsigned int pairs_max;
 	bool brief;
@@ -146,12 +145,6 @@ struct fake {
 };
 
 extern struct fake fake;
-
-/* Does the module know large values? */
-static inline bool fake_large(void)
-{
-	return fake.attr_max >= PAXOS_KV_A_LARGE;
-}
 
 /* replica.c */
 void fake_start(u64 now);

@@ -34,11 +34,8 @@ static struct nlmsghdr *family(const struct request *request, const char *name, 
 	mnl_attr_put_strz(answer, CTRL_ATTR_FAMILY_NAME, name);
 	mnl_attr_put_u16(answer, CTRL_ATTR_FAMILY_ID, id);
 	mnl_attr_put_u32(answer, CTRL_ATTR_VERSION, 1);
-	mnl_attr_put_u32(answer, CTRL_ATTR_MAXATTR,
-			 id == fake.kv_family && fake.attr_max >= PAXOS_KV_A_LONG ? fake.attr_max : 0);
-	put_commands(answer, id == fake.log_family ? PAXOS_CMD_MAX :
-			     fake.attr_max >= PAXOS_KV_A_PREFIX ? PAXOS_KV_CMD_MAX :
-			     fake_large() ? PAXOS_KV_CMD_VALUE : PAXOS_KV_CMD_FENCE_GET);
+	mnl_attr_put_u32(answer, CTRL_ATTR_MAXATTR, id == fake.kv_family ? PAXOS_KV_A_MAX : 0);
+	put_commands(answer, id == fake.log_family ? PAXOS_CMD_MAX : PAXOS_KV_CMD_MAX);
 	return answer;
 }
 

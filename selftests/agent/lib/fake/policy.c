@@ -42,7 +42,7 @@ static int policy_attributes(struct request *request, const struct attribute_set
 	for (; mnl_attr_ok(attr, rest); attr = mnl_attr_next(attr)) {
 		rest -= MNL_ALIGN(attr->nla_len);
 		type = mnl_attr_get_type(attr);
-		if (!type || type > (takes ? fake.attr_max : set->max))
+		if (!type || type > set->max)
 			return refuse(request, -EINVAL, "Unknown attribute type");
 		if (set->attributes[type].holds == PAD ||
 		    (takes && !memchr(takes, type, COMMAND_ATTRIBUTES)))

@@ -216,8 +216,7 @@ int read_info(struct request *request)
 	mnl_attr_put_u64(answer, PAXOS_KV_A_USED, store->used);
 	mnl_attr_put_u64(answer, PAXOS_KV_A_LIMIT, store->limit);
 	mnl_attr_put_u8(answer, PAXOS_KV_A_SUCCEEDED, request->port->member == fake.leader);
-	if (fake.attr_max >= PAXOS_KV_A_FULL)
-		mnl_attr_put_u8(answer, PAXOS_KV_A_FULL, lacking && !kv_can_fit(store, lacking));
+	mnl_attr_put_u8(answer, PAXOS_KV_A_FULL, lacking && !kv_can_fit(store, lacking));
 	if (kv_history_auto(store))
 		mnl_attr_put_u64(answer, PAXOS_KV_A_LIVE, store->live);
 	else if (kept & KV_HISTORY_MS)

@@ -26,7 +26,6 @@ void fake_start(u64 now)
 	fake = (struct fake){
 		.members = 3,
 		.groups = 1,
-		.attr_max = PAXOS_KV_A_MAX,
 		.ram = 16ULL << 30,
 		.log_family = 32,
 		.kv_family = 33,

@@ -98,9 +98,7 @@ static int run(struct request *request)
 		return group_family(request);
 	if (!kv && family != fake.log_family)
 		return -ENOENT;
-	if (request->cmd > (kv ? PAXOS_KV_CMD_MAX : PAXOS_CMD_MAX) ||
-	    (kv && request->cmd == PAXOS_KV_CMD_VALUE && !fake_large()) ||
-	    (kv && request->cmd == PAXOS_KV_CMD_NARROW && fake.attr_max < PAXOS_KV_A_PREFIX))
+	if (request->cmd > (kv ? PAXOS_KV_CMD_MAX : PAXOS_CMD_MAX))
 		return -EOPNOTSUPP;
 	command = &(kv ? kv_commands : log_commands)[request->cmd];
 	if (!command->run)
