@@ -27,7 +27,7 @@ groups:
         expr: |
           sum without (for) (paxos_waits) > 0
           unless paxos_no_quorum == 1
-          unless ignoring (is) paxos_standing{is=~"joining|removed|outside"} == 1
+          unless ignoring (is) paxos_standing{is=~"joining|removed"} == 1
         for: 5m
         labels:
           severity: critical
@@ -118,7 +118,7 @@ groups:
           description: Further requests have to wait. paxosctl health names the busiest writer.
 
       - alert: PaxosNotAMember
-        expr: paxos_standing{is=~"joining|removed|outside"} == 1
+        expr: paxos_standing{is=~"joining|removed"} == 1
         for: 1h
         labels:
           severity: warning
