@@ -989,8 +989,11 @@ static void test_example_shows_the_defaults(void **state)
 		strcat(with_all, set);
 	}
 	assert_int_equal(fclose(file), 0);
+	/* It is accepted, but changes nothing, so the example must not suggest it. */
+	assert_null(strstr(with_all, "FeatureLevel"));
 	for (key = config_keys; key->name; key++)
-		if (!strstr(with_all, key->name) && !strstr(key->name, "KeyFile"))
+		if (!strstr(with_all, key->name) && !strstr(key->name, "KeyFile") &&
+		    strcmp(key->name, "FeatureLevel"))
 			fail_msg("the example lacks %s", key->name);
 	take(with_all);
 	take(as_it_is);
