@@ -62,7 +62,7 @@ static void each_token_is_given_once(void **state)
 
 	(void)state;
 	assert_null(agent_configure());
-	json_dumpb(agent_file_tokens(), text, sizeof(text) - 1, JSON_COMPACT);
+	json_dumpb(json_object_get(files_current, "Tokens"), text, sizeof(text) - 1, JSON_COMPACT);
 	assert_string_equal(text, "[\"1\",\"2\",\"3\"]");
 }
 
