@@ -409,10 +409,9 @@ const struct command commands[] = {
 		.least = 2,
 		.most = 2,
 		.summary = "Add a host to the group, as a learner",
-		.about = "Run this and the other commands that change members on any member's host. Run\n"
-			 "paxosd join on the new host, before or after this: it catches up once both are\n"
-			 "done. Then member promote makes it a voter. Under the id of a former member, a\n"
-			 "host votes once it has caught up, unless its Role is learner.",
+		.about = "Run this and the other commands that change members on any member's host. A new\n"
+			 "host adds itself after paxosd setup, so only the id of a former member needs\n"
+			 "this. Its host votes once it has caught up, unless its Role is learner.",
 		.options = member_options,
 		.run = run_member_add,
 	},

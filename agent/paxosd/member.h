@@ -10,6 +10,7 @@
  * struct member - the main thread's
  * @step: the last decision
  * @claim, @survey: the last answers
+ * @log_found: there was a log at the start, usable or not
  * @since: when @claim began to have its verdict
  * @waiting: when the first question was asked
  * @logged: when the wait was last logged
@@ -20,6 +21,7 @@ struct member {
 	struct lifecycle_step step;
 	struct claim claim;
 	struct founding_survey survey;
+	bool log_found;
 	uint64_t since;
 	uint64_t waiting;
 	uint64_t logged;

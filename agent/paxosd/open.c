@@ -29,7 +29,7 @@ void open_wal(void)
 
 void open_explain_no_log(void)
 {
-	say_error("%s: no log here. Is its disk mounted? If member %u is new or its disk was lost, run: paxosd setup %s. Below feature level 5, a member that has voted must be replaced under a new id. Until this host restarts, paxosctl snapshot save --rescue FILE saves what its kernel holds",
+	say_error("%s: no log here. Is its disk mounted? If member %u is new or its disk was lost, run: paxosd setup %s. Until this host restarts, paxosctl snapshot save --rescue FILE saves what its kernel holds",
 		  process.config.state_directory, process.config.self, agent.path);
 }
 

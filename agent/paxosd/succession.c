@@ -71,7 +71,7 @@ static bool succession_is_possible(const struct group_state *state)
 {
 	unsigned int i;
 
-	if (!storage.wal.incarnation || generation_needed())
+	if (!storage.wal.incarnation)
 		return false;
 	/* check_alone() has listened already. */
 	if (state->state == PAXOS_NL_STATE_RESTORING)

@@ -46,7 +46,7 @@ agents_start() {
 		} >"/run/bench$i.conf"
 		chmod 600 "/run/bench$i.conf"
 		{
-			at $i build/paxosd init "/run/bench$i.conf"
+			at $i build/paxosd setup "/run/bench$i.conf"
 			exec nsenter "--net=/run/netns/bench$i" \
 				build/paxosd "/run/bench$i.conf"
 		} >>/run/agents 2>&1 &

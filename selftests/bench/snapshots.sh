@@ -129,7 +129,6 @@ on_disk() {
 	mount "$disk" "$state"
 	cp -a "$run/moved/." "$state/"
 	rm -r "$run/moved"
-	$cluster start "$1" >&2
 }
 
 # All hosts share one processor, which four puts in flight saturate.
@@ -137,14 +136,16 @@ join() {
 	local began commit load took
 	begin "$1" --set "LogSpace=$2M"
 	on_disk 1 "$2"
+	$cluster start 1 >&2
 	await on 1 paxosctl kv put key first
 	write $(($2 * 3 / 4)) "$1"
 	$cluster grow >&2
+	on 2 paxosd setup "$run/2.conf" >&2
 	on_disk 2 "$2"
 	nsenter --net=/run/netns/paxos-1 \
 		kv_burst key 4000000000 $VALUE "${3:-4}" $(($1 * PER_MIB / 2)) &
 	load=$!
-	on 1 paxosctl member add 2 10.77.0.2:7400 >&2 &
+	$cluster start 2 >&2
 	began=$(ms) commit=$(state 1 commit)
 	await is_level && took=$(($(ms) - began)) || took=never
 	echo "join store_mib=$1 log_space_mib=$2 ms=$took" \

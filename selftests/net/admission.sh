@@ -19,7 +19,7 @@ a_restored_host_has_its_store_only_in_a_snapshot() {
 	until_true on 1 paxosctl kv put key saved
 	shell 1 'paxosctl snapshot save /var/backups/first'
 	wipe 1
-	shell 1 "paxosd init $CONF 10.77.0.1; paxosctl snapshot restore -c $CONF /var/backups/first"
+	shell 1 "paxosd config 10.77.0.1 >$CONF; paxosctl snapshot restore -c $CONF /var/backups/first"
 	start 1
 	until_true on 1 paxosctl confirm --yes
 	until_true on 1 paxosctl kv put later acknowledged

@@ -78,7 +78,7 @@ a_second_agent_is_refused_and_told_who_holds_the_group() {
 		"$PAXOS_RUN/2.conf" >"$work/other.conf"
 	chmod 600 "$work/other.conf"
 	# The kernel's part: the same group, another state directory.
-	on 2 paxosd init "$work/other.conf"
+	on 2 paxosd setup "$work/other.conf"
 	refused 1 "attached.*$(state 2 agent)|$(state 2 agent).*attached" \
 		on 2 timeout 20 paxosd "$work/other.conf"
 	# The directory's part: the lock.

@@ -162,7 +162,7 @@ a_restore_without_space_can_be_repeated() {
 
 a_freshly_mounted_disk_counts_as_empty() {
 	local command
-	for command in "paxosd init $CONF" "paxosd join $CONF" \
+	for command in "paxosd setup --alone $CONF" \
 		"paxosctl snapshot restore -c $CONF /var/backups/one"; do
 		start_over
 		shell 1 "mkdir $STATE; mount -t tmpfs none $STATE; mkdir $STATE/lost+found"
@@ -225,9 +225,8 @@ the_gap_survives_a_reboot_and_a_host_joins_after_it() {
 	start_host
 	is 1 first "$first"
 	sed 's/^Self = .*/Self = 2/' "$(conf_of 1)" >"$(conf_of 2)"
-	printf '%s\n' '[Member]' 'Id = 2' 'Address = 10.77.0.2:7400' >>"$(conf_of 2)"
-	shell 2 "paxosd join $CONF; systemctl start paxosd@one"
-	on 1 paxosctl member add -t 60s 2 10.77.0.2:7400
+	printf '%s\n' '[Member]' 'Id = 2' 'Address = 10.77.0.2:7400' 'Role = learner' >>"$(conf_of 2)"
+	shell 2 "paxosd setup $CONF; systemctl start paxosd@one"
 	until_true holds 2 latest "$(<"$work/former")"
 	is 2 level "$(<"$work/level")"
 	numbers_rise

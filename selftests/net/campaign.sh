@@ -76,8 +76,8 @@ a_learner_may_not_lead() {
 	for i in 1 2 3; do
 		rm -r "$PAXOS_RUN/state-$i"
 		printf 'Role = learner\n' >>"$PAXOS_RUN/$i.conf"
-		cluster start "$i"
 	done
+	cluster start 1 2 3
 	lead 1
 	until_true is 3 epoch 2
 	refused 1 'learner' on 3 paxosctl campaign

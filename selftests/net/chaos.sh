@@ -24,14 +24,20 @@ kv() { on "$1" paxosctl kv "$2" -t 30s "${@:3}"; }
 # After a failure, the remaining tests only add to the picture.
 hurry() { [ "$failed" -eq 0 ] || PATIENCE=20; }
 
-# The last host waits for the operation "level", and so does the feature level.
-a_cluster_begins_with_paxosd_init() {
-	local first
+# The last host then stays off until the operation "late_start".
+a_cluster_is_founded() {
+	local first i
 	local -a started
 	read -ra started < <(sed -n 's/^0 0 begin //p' "$work/schedule")
 	first=${started[0]}
 	make_hosts
-	boot "${started[@]}"
+	boot "${HOSTS[@]}"
+	for i in "${HOSTS[@]}"; do
+		until_true is_not "$i" level 0
+	done
+	for i in "${HOSTS[@]}"; do
+		[[ " ${started[*]} " == *" $i "* ]] || power_off_hosts "$i"
+	done
 	until_true decides "$first"
 	until_true kv "$first" limit "$STORE_LIMIT"
 	until_true kv "$first" put oldest 'written once'
@@ -154,7 +160,7 @@ the_backup_restores() {
 	power_off_hosts "${HOSTS[@]}"
 	erase_disk 1
 	rm "$(conf_of 1)"
-	shell 1 "paxosd init $CONF $(address 1)"
+	shell 1 "paxosd config $(address 1) >$CONF"
 	shell 1 "paxosctl snapshot restore -c $CONF $BACKUP"
 	boot 1
 	until_true holds 1 oldest 'written once'
@@ -163,7 +169,7 @@ the_backup_restores() {
 
 undo "[ ! -e $work/summary ] || show $work/summary"
 run_tests \
-	a_cluster_begins_with_paxosd_init \
+	a_cluster_is_founded \
 	every_fault_and_operation_takes_effect \
 	every_operation_overlaps_a_fault \
 	the_cluster_recovers_unaided \

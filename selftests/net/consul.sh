@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# paxos-consul on three hosts, with what `paxosd init` writes and no file of its own.
+# paxos-consul on three hosts, with what `paxosd config` writes and no file of its own.
 # Each host has an instance of the service "web". Host 3 is cut off, and comes back.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"

@@ -133,8 +133,8 @@ any_order_of_disturbances_leads_to_the_same_state() {
 
 a_member_that_joins_later_has_the_same_state() {
 	cluster grow
+	cluster start 4
 	reopen 4
-	until_true on 1 paxosctl member add 4 10.77.0.4:7400
 	agree 4
 	reopen 4
 	agree 4
@@ -196,9 +196,9 @@ a_configuration_that_never_took_effect_is_no_view() {
 a_member_that_joins_with_a_snapshot_has_the_same_state() {
 	sed -i "s/^Cluster = .*/Cluster = $(config_of 1 Cluster)/" "$PAXOS_RUN/4.conf"
 	cluster grow
+	cluster start 5
 	reopen 5
 	only_with_snapshots 5
-	until_true on 1 paxosctl member add 5 10.77.0.5:7400
 	agree 5
 	has_loaded 50
 }

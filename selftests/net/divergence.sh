@@ -99,6 +99,7 @@ a_restart_is_no_divergence() {
 who_joins_compares_too() {
 	cluster grow
 	on 1 paxosctl member add 4 10.77.0.4:7400
+	cluster start 4
 	fill 70
 	all_compared 1 2 3 4
 	checksum_same 1 4

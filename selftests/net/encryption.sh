@@ -135,6 +135,7 @@ write_markers() {
 admit() {
 	cluster grow
 	on "$2" paxosctl member add -t "${PATIENCE}s" "$1" "10.77.0.$1:7400"
+	cluster start "$1"
 	until_true is_even 1 "$1"
 	until_true grep 'sent its snapshot' "$PAXOS_RUN/$1.log"
 	[ "$(counter "$1" transferred)" -gt 0 ]

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Years in minutes: a cluster from `paxosd init`, with a small log and a small
+# Years in minutes: a cluster from `paxosd config`, with a small log and a small
 # store, takes many times their size through host 1, and then loses that host.
 # Until then, no command of the store runs on another host.
 

@@ -201,6 +201,7 @@ change_members() {
 	confs=("$PAXOS_RUN"/*.conf)
 	id=${#confs[@]}
 	member add "$id" "10.77.0.$id:7400"
+	cluster start "$id"
 	member promote "$id"
 	sleep 1
 	member remove "$id"
@@ -218,9 +219,9 @@ replace_host() {
 	sed -i -e "s/^Self = .*/Self = $new/" -e "s/^Id = $old$/Id = $new/" \
 		-e "s|^StateDirectory = .*|StateDirectory = $PAXOS_RUN/state-3/$new|" \
 		"$conf"
-	on 3 paxosd join "$conf"
-	start_joined 3
 	member add "$new" 10.77.0.3:7400
+	on 3 paxosd setup "$conf"
+	cluster start 3
 	member promote "$new"
 }
 

@@ -17,8 +17,9 @@ generation_of() {
 	status "$2" | grep -o "{\"member\":$1,[^}]*" | sed 's/.*"generation":\([0-9]*\).*/\1/'
 }
 start() { shell "$1" 'systemctl start paxosd@one'; }
-join() { shell "$1" "paxosd join $CONF"; }
-join_again() { shell "$1" "paxosd join --again $CONF"; }
+set_up() { shell "$1" "paxosd setup $CONF"; }
+# waits I PATTERN [FILE]: its agent keeps asking, and says why.
+waits() { refused 124 "$2" shell "$1" "timeout 8 paxosd ${3-$CONF}"; }
 # begin I: start the agent of a host of scripts/cluster, which may not get far.
 begin() {
 	"$enter" "--net=/run/netns/paxos-$1" paxosd "$PAXOS_RUN/$1.conf" \
@@ -39,7 +40,7 @@ lose_state() {
 }
 reinstall() {
 	lose_state "$1"
-	join "$1"
+	set_up "$1"
 	start "$1"
 	until_true all_vote "$1"
 }
@@ -111,18 +112,20 @@ an_earlier_generation_that_comes_back_is_stopped() {
 	until_true is_fine 1
 }
 
-with_again_a_wrong_key_creates_no_log() {
+a_wrong_key_creates_no_log() {
 	lose_state 3
 	sed "s|^Key = .*|Key = $(paxosctl genkey)|" "$(conf_of 3)" >"$(conf_of 3).old"
-	refused 1 'Check Key' shell 3 "paxosd join --again $CONF.old"
+	set_up 3
+	waits 3 'another Key|Check Key' "$CONF.old"
 	not ls "$(state_of 3)"/*.wal
 }
 
 of_two_joins_only_the_later_one_counts() {
-	lose_state 3
-	until_true join_again 3
-	mv "$(state_of 3)" "$work/first"
-	until_true join_again 3
+	reinstall 3
+	power_off 3
+	cp -a "$(state_of 3)" "$work/first"
+	reinstall 3
+	power_off 3
 	mv "$(state_of 3)" "$work/second"
 	mv "$work/first" "$(state_of 3)"
 	refuses 3 'later generation has taken the place'
@@ -188,7 +191,7 @@ a_host_that_is_added_by_hand_is_not_promoted() {
 	sed 's/^Self = .*/Self = 9/; /^\[Member\]/,$s/^Id = 3$/Id = 9/' \
 		"$(conf_of 1)" >"$(conf_of 3)"
 	until_true on 1 paxosctl member add 9 10.77.0.3:7400
-	until_true join_again 3
+	sed -i '/^Self/a AutoReplace = yes' "$(conf_of 3)"
 	start 3
 	until_true holds 3 key new
 	nap 2000
@@ -211,10 +214,10 @@ a_removed_id_returns_through_a_leader_that_its_file_lacks() {
 	until_true on 1 paxosctl transfer --to 10
 	until_true on 1 paxosctl member remove 2
 	lose_state 2
-	until_true refused 1 'member 2 was removed.*member add' join_again 2
+	set_up 2
+	waits 2 'member 2 was removed.*member add'
 	until_true on 1 paxosctl member add 2 10.77.0.2:7400
 	until_true leads 3
-	join 2
 	start 2
 	until_true all_vote 2 4
 }
@@ -224,11 +227,13 @@ an_armed_host_is_fenced_before_its_id_passes_on() {
 	until_true on 1 paxosctl kv put --reserved dlm/fence/7 \
 		'id=2 life=1 lease=4000 watchdog=0 program=0 disks=0 name=two'
 	lose_state 2
-	refused 124 'host 2 is armed' shell 2 "timeout 5 paxosd join --again $CONF"
+	set_up 2
+	waits 2 'host 2 is armed'
 	until_true on 1 paxosctl kv del --reserved dlm/fence/7
 }
 
 with_autoreplace_it_returns_by_itself() {
+	lose_state 2
 	sed -i '/^Self/a AutoReplace = yes' "$(conf_of 2)"
 	until_true start 2
 	until_true all_vote 2 4
@@ -240,8 +245,8 @@ without_an_answer_no_log_is_created() {
 	wipe 3 4
 	power_off 1
 	lose_state 2
-	refused 1 'gets no new generation' join_again 2
-	refused 124 'waits for a new generation' shell 2 "timeout 8 paxosd $CONF"
+	rm -f "$(state_of 2)".removed-*
+	waits 2 'waits for a new generation'
 	not ls "$(state_of 2)"/*.wal
 }
 
@@ -268,14 +273,12 @@ in_memory_a_host_keeps_its_id_across_reboots() {
 
 # Without disks there are no witnesses to stop it.
 a_host_that_joins_unanswered_takes_no_part_without_a_generation() {
-	local conf=$PAXOS_RUN/3.conf
 	power_off 3
 	rm -r "$PAXOS_RUN/state-3"
-	sed "s|^Key = .*|Key = $(paxosctl genkey)|" "$conf" >"$conf.old"
-	on 3 paxosd join "$conf.old"
+	on 3 paxosd setup "$PAXOS_RUN/3.conf"
 	tcp add 3
 	begin 3
-	until_true grep 'member 3 takes no part until' "$PAXOS_RUN/3.log"
+	until_true grep 'member 3 waits for a new generation' "$PAXOS_RUN/3.log"
 	nap 2000
 	is 3 epoch 0
 	is 3 commit 0
@@ -301,7 +304,7 @@ reinstall_quickly() {
 	rm -r "$PAXOS_RUN/state-$1"
 	# Until then, it counts as up.
 	nap 1100
-	on "$1" paxosd join "$PAXOS_RUN/$1.conf"
+	on "$1" paxosd setup "$PAXOS_RUN/$1.conf"
 	begin "$1"
 	nap 400
 	# The next one to go may be the only other that knows of the promotion.
@@ -339,7 +342,7 @@ else
 		its_damaged_log_is_repaired_beside_its_running_kernel \
 		witnesses_that_restart_do_not_take_it_for_the_former_disk \
 		an_earlier_generation_that_comes_back_is_stopped \
-		with_again_a_wrong_key_creates_no_log \
+		a_wrong_key_creates_no_log \
 		of_two_joins_only_the_later_one_counts \
 		a_running_kernel_restores_a_damaged_generation \
 		${full:+the_scrub_restores_it_too} \

@@ -58,6 +58,7 @@ a_member_that_was_away_too_long_and_a_joiner_catch_up() {
 	cluster start 3
 	cluster grow
 	on 1 paxosctl member add 4 10.77.0.4:7400
+	cluster start 4
 	until_true covered 4 kv
 	until_true is_even 1 2 3 4
 	grep 'continues after the snapshot' "$PAXOS_RUN/3.log" >&2
@@ -151,7 +152,6 @@ they_heal_when_the_member_that_has_it_is_back() {
 # It begins in an epoch before its generation, where no member can be its witness.
 a_reinstalled_host_catches_up_from_trimmed_logs() {
 	rm -r "$PAXOS_RUN/state-1"
-	until_true on 1 paxosd join --again "$PAXOS_RUN/1.conf"
 	cluster start 1
 	until_true grep 'will never know earlier ones' "$PAXOS_RUN/1.log"
 	until_true is 1 voters 3

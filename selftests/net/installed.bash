@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 #
 # Hosts as an administrator sees them. Each has its own /etc/paxos and
-# /var/lib/paxos, runs what `paxosd init` writes, and has a stand-in for systemctl.
+# /var/lib/paxos, runs what `paxosd config` writes, and has a stand-in for systemctl.
 # They share /var/backups.
 
 export CONF=/etc/paxos/one.conf STATE=/var/lib/paxos/1
@@ -69,7 +69,7 @@ unit_start() {
 			tail -n 3 "$log" >&2
 			return 1
 		fi
-		sleep 0.1
+		if [ -e "$STATE/setup" ]; then sleep 0.5; else sleep 0.1; fi
 	done
 }
 
@@ -143,15 +143,20 @@ is_fine() { quietly_on "$1" paxosctl status --check >&2; }
 
 # new_cluster N [SCRIPT]: on hosts 1 to N; sed edits the file with SCRIPT first.
 new_cluster() {
-	local i
-	shell 1 "paxosd init $CONF $(seq -s ' ' -f 10.77.0.%g "$1")"
-	[ $# -eq 1 ] || sed -i "$2" "$(conf_of 1)"
-	for ((i = 2; i <= $1; i++)); do
-		sed "s/^Self = .*/Self = $i/" "$(conf_of 1)" >"$(conf_of "$i")"
-		shell "$i" "paxosd init $CONF"
-	done
+	local i alone=''
+	local -a starts=() addresses
+	[ "$1" -gt 1 ] || alone=--alone
+	mapfile -t addresses < <(seq -f 10.77.0.%g "$1")
+	paxosd config "${addresses[@]}" >"${work:?}/one.conf"
 	for ((i = 1; i <= $1; i++)); do
-		shell "$i" 'systemctl start paxosd@one'
+		# Self lets tests move a file, or change its addresses.
+		sed "/^Key = /a Self = $i" "$work/one.conf" | sed "${2-}" >"$(conf_of "$i")"
+		# Unlike systemd, the stand-in waits for the founding.
+		shell "$i" "paxosd setup $alone $CONF && systemctl start paxosd@one" &
+		starts+=($!)
+	done
+	for i in "${starts[@]}"; do
+		wait "$i"
 	done
 	until_true is_not 1 level 0
 	until_true decides 1

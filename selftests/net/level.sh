@@ -69,6 +69,7 @@ a_joining_host_does_not_take_itself_for_an_old_build() {
 	cluster grow
 	tc -n paxos-net qdisc add dev port4 root netem rate 8mbit limit 10000
 	until_true on 1 paxosctl member add 4 10.77.0.4
+	cluster start 4
 	until_true has_joined_or_given_up 4
 	not grep 'too old for group' "$PAXOS_RUN/4.log"
 }

@@ -268,14 +268,6 @@ is_unheard() {
 		[[ ${BASH_REMATCH[1]} == null || ${BASH_REMATCH[1]} -gt 3000 ]]
 }
 
-# start_joined I: start a host whose `paxosd join` got no answer, and wait until the group has
-# told it that its id is unused. If it is added before that, it gets a generation instead: that
-# is one more epoch, and replaces the group in its kernel.
-start_joined() {
-	cluster start "$1"
-	until_true [ ! -e "$(config_of "$1" StateDirectory)/needs-generation" ]
-}
-
 # Has every host the same commit, with nothing open after it?
 is_even() {
 	local i json seen commit=''

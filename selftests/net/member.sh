@@ -35,12 +35,10 @@ three_grow_to_five_under_load() {
 	lead 1
 	on 1 paxosctl propose 'of three'
 	cluster grow 2
-	until_true is 4 wait member
-	on 4 paxosctl status >&2
 	load 1 2 3
 	on 1 paxosctl member add -t 60s 4 10.77.0.4:7400
 	on 1 paxosctl member add -t 60s 5 10.77.0.5:7400
-	until_true has_epoch 4 4
+	cluster start 4 5
 	on 1 paxosctl member promote -t 60s 4
 	on 1 paxosctl member promote -t 60s 5
 	await_growth 4
@@ -144,6 +142,7 @@ a_dead_host_is_replaced_by_a_fresh_one() {
 	cluster grow
 	# One that was interrupted before its last step goes on.
 	on 1 paxosctl member add 6 10.77.0.6:7400
+	cluster start 6
 	on 1 paxosctl member promote 6
 	on 1 paxosctl member replace 3 6 10.77.0.6:7400
 	until_true votes 6 '1 2 6'
@@ -168,10 +167,10 @@ a_host_with_a_new_disk_keeps_its_address() {
 	cluster kill 6
 	rm -r "$PAXOS_RUN/state-6"
 	sed -i 's/^Self = 6$/Self = 7/; s/^Id = 6$/Id = 7/' "$file"
-	logged paxosd join "$file"
-	start_joined 6
 	until_true is 1 up 2
+	cluster start 6 &
 	on 1 paxosctl member replace 6 7 10.77.0.6:7400
+	wait $!
 	until_true votes 6 '1 2 7'
 	same_logs 1 2 6
 	on 1 paxosctl member replace 6 7 10.77.0.6:7400 |
@@ -212,7 +211,7 @@ a_replacement_that_began_with_the_removal_goes_on() {
 	stay_at_level_0 3
 	cluster grow
 	until_true on 1 paxosctl member remove 3
-	until_true on 1 paxosctl member add 4 10.77.0.4:7400
+	cluster start 4
 	until_true is_even 1 4
 	refused 1 'If it did, run paxosctl member promote 4' \
 		on 1 paxosctl member replace 3 4 10.77.0.4:7400
@@ -228,9 +227,11 @@ a_host_catches_up_after_all_others_of_its_epoch_have_left() {
 	lead 1
 	cluster grow 2
 	until_true on 1 paxosctl member add 3 10.77.0.3:7400
+	cluster start 3
 	until_true is_even 1 3
 	cluster kill 3
 	until_true on 1 paxosctl member add 2 10.77.0.2:7400
+	cluster start 2
 	until_true on 1 paxosctl member promote 2
 	until_true on 1 paxosctl member remove 1
 	lead 2

@@ -76,13 +76,26 @@ an_agent_does_not_start_a_member_that_lost_its_memory() {
 
 and_a_fresh_host_takes_its_place() {
 	cluster grow
+	cluster start 4
 	on 1 paxosctl member replace 3 4 10.77.0.4:7400
-	until_true is 4 epoch 5
+	until_true is 4 epoch 6
 	ip -n paxos-net link set port2 down
 	until_true is 1 up 2
 	on 4 paxosctl propose 'with the fresh one'
 	same_logs 1 4
 	is 3 wait memory
+}
+
+setup_brings_a_host_back_once() {
+	on 2 paxosd setup "$PAXOS_RUN/2.conf" | grep ^unchanged
+	cluster kill 2
+	on 2 paxosd setup "$PAXOS_RUN/2.conf" | grep ^changed
+	on 2 paxosd setup "$PAXOS_RUN/2.conf" | grep ^unchanged
+	cluster start 2
+	until_true is 2 voters 3
+	same_logs 1 2
+	cluster kill 2
+	refused 1 'host 2 does not come up' cluster start 2
 }
 
 run_tests \
@@ -91,4 +104,5 @@ run_tests \
 	the_one_that_lost_its_memory_stays_mute \
 	so_a_second_loss_stops_the_group_rather_than_its_agreement \
 	an_agent_does_not_start_a_member_that_lost_its_memory \
-	and_a_fresh_host_takes_its_place
+	and_a_fresh_host_takes_its_place \
+	setup_brings_a_host_back_once

@@ -31,7 +31,7 @@ members_are_found_by_name() {
 a_host_reboots_while_no_name_resolves() {
 	resolvable
 	cluster kill 2
-	cluster exec 2 paxosd init "$PAXOS_RUN/2.conf"	# it knows its own files
+	cluster exec 2 paxosd setup "$PAXOS_RUN/2.conf" | grep ^unchanged
 	cluster start 2
 	grep 'node1 .* last known address, 10.77.0.1:7400' "$PAXOS_RUN/2.log"
 	until_true on 2 paxosctl propose -t 2s unnamed

@@ -88,13 +88,6 @@ it_stays_mute() {
 	cluster start 2
 }
 
-a_directory_that_was_initialised_again_is_noticed() {
-	cluster kill 3
-	rm -rf "$(state_of 3)"
-	paxosd init "$PAXOS_RUN/3.conf"
-	start_mute 3
-}
-
 the_newer_files_mend_it() {
 	cluster kill 2
 	keep 2
@@ -117,6 +110,7 @@ the_newer_files_mend_it() {
 it_is_replaced_as_the_message_says() {
 	cluster grow
 	lead 1
+	cluster start 4
 	on 1 paxosctl member replace 3 4 10.77.0.4:7400
 	not says 1 'went back in time'
 	same_logs 1 2 4
@@ -243,7 +237,6 @@ clone_is_noticed() {
 run_tests \
 	an_older_copy_of_a_disk_is_noticed_everywhere \
 	it_stays_mute \
-	a_directory_that_was_initialised_again_is_noticed \
 	the_newer_files_mend_it \
 	it_is_replaced_as_the_message_says \
 	a_member_that_starts_alone_waits_for_a_quorum \

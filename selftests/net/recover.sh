@@ -143,12 +143,9 @@ the_other_survivor_comes_back_as_a_fresh_host() {
 	sed -i -e 's/^Self = .*/Self = 6/' -e 's/^Id = 3$/Id = 6/' \
 		-e "s|^StateDirectory = .*|StateDirectory = $PAXOS_RUN/state-6|" \
 		"$PAXOS_RUN/3.conf"
-	on 3 paxosd join "$PAXOS_RUN/3.conf"
+	on 3 paxosd setup "$PAXOS_RUN/3.conf"
 	cluster start 3
-	on 2 paxosctl member add 6 10.77.0.3:7400
-	until_true is 3 epoch 4
-	on 2 paxosctl member promote 6
-	until_true is 3 epoch 5
+	until_true is 3 voters 2
 	until_true leads 2
 	on 3 paxosctl propose 'from the fresh host'
 	same_logs 2 3

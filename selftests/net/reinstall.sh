@@ -23,7 +23,7 @@ lose_state() {
 }
 reinstall() {
 	lose_state "$1"
-	shell "$1" "paxosd join --again $CONF"
+	shell "$1" "paxosd setup $CONF"
 	start "$1"
 	until_true all_vote
 }
@@ -100,13 +100,19 @@ the_first_host_moves_to_another_machine() {
 	agent_log 1 | grep 'this host is generation'
 }
 
-after_init_it_does_not_start_while_either_port_is_reachable() {
+a_second_history_does_not_start_while_either_port_is_reachable() {
 	local port
 	need nft
+	lose_state 1
+	block 7400,7401
+	shell 1 "paxosd setup --alone $CONF"
+	start 1
+	power_off 1
+	cp -a "$(state_of 1)" "$work/second"
 	for port in 7400 7401; do
 		lose_state 1
+		cp -a "$work/second" "$(state_of 1)"
 		block $port
-		shell 1 "paxosd init $CONF"
 		first_refuses
 		is 1 state restoring
 	done
@@ -116,7 +122,7 @@ if_it_started_while_cut_off_it_stops_when_it_is_reached() {
 	need nft
 	lose_state 1
 	block 7400,7401
-	shell 1 "paxosd init $CONF"
+	shell 1 "paxosd setup --alone $CONF"
 	start 1
 	until_true on 1 paxosctl kv put key ghost
 	unblock
@@ -139,7 +145,7 @@ it_remembers_that_after_a_reboot() {
 
 it_joins_again_with_its_unchanged_file() {
 	rm -r "$(state_of 1)"
-	shell 1 "paxosd join --again $CONF"
+	shell 1 "paxosd setup $CONF"
 	start 1
 	until_true all_vote
 	until_true holds 1 key old
@@ -150,7 +156,11 @@ it_joins_again_although_the_others_have_moved() {
 	need nft
 	printf '\n[Member]\nId = %s\nAddress = %s\n' 2 10.77.0.22 3 10.77.0.33 >>"$(conf_of 1)"
 	lose_state 1
-	shell 1 "paxosd join --again $CONF"
+	shell 1 "paxosd setup $CONF"
+	# Its agent hears the others' heartbeats, but its kernel learns nothing.
+	block 7400
+	start 1
+	power_off 1
 	# Roaming would not find a member that an early epoch of the log lacks.
 	block 7400,7401
 	tally 1 output 'ip daddr { 10.77.0.2, 10.77.0.3 } udp dport { 7400, 7401 }'
@@ -184,7 +194,7 @@ run_tests \
 	after_two_reinstalls_a_reboot_of_the_third_stops_nobody \
 	an_older_copy_of_a_reinstalled_disk_is_still_noticed \
 	the_first_host_moves_to_another_machine \
-	after_init_it_does_not_start_while_either_port_is_reachable \
+	a_second_history_does_not_start_while_either_port_is_reachable \
 	if_it_started_while_cut_off_it_stops_when_it_is_reached \
 	it_remembers_that_after_a_reboot \
 	it_joins_again_with_its_unchanged_file \

@@ -59,13 +59,6 @@ alone_it_waits_and_names_the_slot() {
 	is 1 state restoring
 }
 
-a_join_does_not_take_it_for_an_older_build() {
-	sed "s/^Self = .*/Self = 9/; s|^StateDirectory = .*|StateDirectory = $work/joins|; /:7400$/q" \
-		"$PAXOS_RUN/1.conf" >"$work/9.conf"
-	printf '%s\n' '[Member]' 'Id = 9' 'Address = 10.77.0.1:7500' >>"$work/9.conf"
-	until_true refused 1 'member 1: it is repairing' on 1 paxosd join --again "$work/9.conf"
-}
-
 three_damaged_members_repair_each_other() {
 	local i
 	cluster start 2 3
@@ -189,7 +182,6 @@ run_tests \
 	three_hosts_hold_some_keys \
 	verify_names_the_place_and_the_slot \
 	alone_it_waits_and_names_the_slot \
-	a_join_does_not_take_it_for_an_older_build \
 	three_damaged_members_repair_each_other \
 	a_member_that_has_lost_the_end_of_its_log_asks_all_others \
 	${full:+a_kernel_that_still_runs_says_what_the_log_held} \

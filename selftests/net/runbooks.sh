@@ -60,8 +60,7 @@ ends_well() {
 
 # three_hosts [SCRIPT]: as for new_cluster.
 three_hosts() {
-	new_cluster 3 "$@"
-	sed -i /^Self/d "$PAXOS_RUN"/etc-[123]/one.conf
+	new_cluster 3 "/^Self/d; ${1-}"
 	until_true on 1 paxosctl kv put greeting 'Hello World'
 	until_true is_fine 1
 }
@@ -99,9 +98,11 @@ a_dead_host_is_replaced() {
 	until_true is 1 up 2
 	until_true decides 1
 	runbook 'A host is dead' 1
-	runbook 'Members below feature level 5' 1 3
+	runbook 'A host joins' 1
+	until_true is 4 voters 4
+	until_true on 1 paxosctl member remove 2
 	until_true is_fine 4
-	is 4 voters 3
+	until_true is 4 voters 3
 	greets 4
 	ends_well 1 3 4
 }
@@ -149,7 +150,7 @@ one_survivor_goes_on() {
 }
 
 a_host_joins_the_recovered_cluster() {
-	runbook 'Members below feature level 5' 1 2
+	runbook 'A host joins' 1
 	until_true is 4 voters 3
 	greets 4
 	ends_well 1 2 4
@@ -180,7 +181,7 @@ a_host_leaves() {
 	runbook 'A host leaves' 1
 	printed 'Remaining voters: 1 2'
 	HOST=3 until_true not unit_runs
-	refused 1 'never founds it again' shell 3 "paxosd init $CONF"
+	shell 3 "ls $STATE.removed-*"
 	# Some launchers leave SIGCHLD ignored, which must not hide how systemctl has ended.
 	shell 3 "trap '' CHLD; exec paxosctl leave --yes -c $CONF"
 	runbook 'A host leaves' 2

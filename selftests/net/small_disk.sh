@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# The log's disk is much smaller than the LogSpace that paxosd init writes. Members have
+# The log's disk is much smaller than the LogSpace that paxosd config writes. Members have
 # equal logs and fill up together, so this one gets no help from others.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
@@ -30,7 +30,7 @@ without_log_space_the_log_fills_the_disk() {
 	rm -r "${STATE:?}"/*
 	mount -t tmpfs -o "size=${DISK}M,mode=700" small "$STATE"
 	sed -i 's/^LogSpace/#&/' "$CONF"
-	on 1 paxosd init "$CONF"
+	on 1 paxosd setup --alone "$CONF"
 	cluster start 1
 	until_true on 1 paxosctl kv put greeting hello
 	spawn 1 burst -n $((DISK * 32)) -o 8 -l 32768 -t 60000 -r 60000 fill >/dev/null

@@ -210,11 +210,10 @@ a_new_cluster_begins_with_it() {
 	# A fresh host gets all of it.
 	sed "s/^Self = .*/Self = 2/; s|state-1\$|state-2|" \
 		"$PAXOS_RUN/1.conf" >"$PAXOS_RUN/2.conf"
-	printf '%s\n' '' '[Member]' 'Id = 2' "Address = 10.77.0.2:7400" \
+	printf '%s\n' '' '[Member]' 'Id = 2' "Address = 10.77.0.2:7400" 'Role = learner' \
 		>>"$PAXOS_RUN/2.conf"
-	on 2 paxosd join "$PAXOS_RUN/2.conf"
-	start_joined 2
-	on 1 paxosctl member add 2 10.77.0.2:7400
+	on 2 paxosd setup "$PAXOS_RUN/2.conf"
+	cluster start 2
 	counted 2 open 1
 	until_true says 2 sum "$(tells 1 sum)"
 	says 2 loaded 1

@@ -81,8 +81,8 @@ one_whose_agent_was_away_loads_while_it_runs() {
 
 who_joins_gets_one() {
 	cluster grow
+	cluster start 4
 	counted 4 open 1
-	on 1 paxosctl member add 4 10.77.0.4:7400
 	same_state 1 4
 	at_least 4 loaded 1
 	says 4 failed 0

@@ -42,13 +42,17 @@ metrics_say() {
 		grep -Fx "paxos_no_quorum{group=\"1\"} $3" "$work/$1.prom"
 }
 
-a_host_that_waits_to_be_added_says_just_that() {
+a_host_that_knows_no_members_yet_says_just_that() {
 	local text='waiting to be added.*member add 4 10.77.0.4:7400'
+	need nft
 	need_module paxos_kv
 	cluster up 3
 	lead 1
 	on 1 paxosctl kv put -t 60s a b
 	cluster grow
+	on 4 nft 'add table ip t; add chain ip t i { type filter hook input priority 0; };
+		add rule ip t i udp dport { 7400, 7401 } drop'
+	cluster start 4
 	restart 4
 	all_say 4 0 "^group 1: $text" "${SHOWING[@]}"
 	[ "$(on 4 paxosctl status | grep -c quorum)" = 0 ]
@@ -60,7 +64,7 @@ removal_is_durable() { is 4 wait member && is 4 durable "$(state 4 lsn)"; }
 
 a_removed_host_says_so_also_after_a_reboot() {
 	local text='this host was removed from the group'
-	on 1 paxosctl member add -t 60s 4 10.77.0.4:7400
+	on 4 nft flush ruleset
 	until_true is 4 wait none
 	on 1 paxosctl member remove -t 60s 4
 	until_true removal_is_durable
@@ -89,7 +93,7 @@ until_another_one_starts() {
 }
 
 run_tests \
-	a_host_that_waits_to_be_added_says_just_that \
+	a_host_that_knows_no_members_yet_says_just_that \
 	a_removed_host_says_so_also_after_a_reboot \
 	a_member_that_starts_alone_has_no_quorum \
 	until_another_one_starts

@@ -175,6 +175,7 @@ under_load_it_catches_up_and_costs_the_others_little() {
 a_host_that_joins_gets_what_no_kernel_holds() {
 	cluster grow
 	on 1 paxosctl member add 4 10.77.0.4:7400
+	cluster start 4
 	until_true is_level 4
 	log_of 4 >"$work/log"
 	awk '$1 != NR { print "slot " $1 " in line " NR; exit 1 }' \

@@ -399,8 +399,7 @@ static void say_reason(const struct group_view *view, char *reason)
 		break;
 	case PAXOS_NL_WAIT_MEMORY:
 		snprintf(reason, VIEW_REASON_SIZE,
-			 "this member has lost its memory and its votes, so it cannot vote. With AutoReplace it returns by itself; otherwise run paxosctl member replace %u NEW ADDRESS on another host or, from feature level 5, paxosd join on this one",
-			 view->self);
+			 "this member has lost its memory and its votes, so it cannot vote. With AutoReplace it returns by itself; otherwise run paxosd setup on this host, and start its agent");
 		break;
 	case PAXOS_NL_WAIT_FORGOT:
 		snprintf(reason, VIEW_REASON_SIZE,

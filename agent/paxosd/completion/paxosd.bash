@@ -6,7 +6,7 @@ _paxosd()
 	local words='' current=${COMP_WORDS[COMP_CWORD]}
 
 	case $COMP_CWORD-${COMP_WORDS[1]} in
-	1-*) words='config setup init join reload force leave recover verify snapshot --check
+	1-*) words='config setup reload force leave recover verify snapshot --check
 		--state-directory --help --version' ;;
 	2-snapshot) words='show restore' ;;
 	esac

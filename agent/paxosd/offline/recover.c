@@ -566,7 +566,7 @@ static int prepare(struct recovery *recovery)
 		return -1;
 	}
 	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY) {
-		say_error("with Durability = memory there is no log to recover. Start over: paxosd init, with another Cluster");
+		say_error("with Durability = memory there is no log to recover. Start over: paxosd setup, with another Cluster and an empty StateDirectory");
 		return -1;
 	}
 	randombytes_buf(recovery->cluster, sizeof(recovery->cluster));

@@ -314,11 +314,3 @@ int state_create_staged(struct state *state, const char *path, char *error, size
 {
 	return make_ours(path, error, size) ?: state_open(state, path, error, size);
 }
-
-int state_create(struct state *state, const char *path, char *error,
-		 size_t size)
-{
-	state->directory = -1;
-	state->lock = -1;
-	return state_prepare(path, error, size) ?: state_open(state, path, error, size);
-}

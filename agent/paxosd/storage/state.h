@@ -34,19 +34,13 @@ struct state {
 	atomic_bool lost;
 };
 
-/*
- * Return 0, or -1 with a sentence in @error. state_create() creates the
- * directory and its parents if they are missing, and refuses a directory with
- * other files in it. Always call state_close() afterwards.
- */
+/* These return 0, or -1 with a sentence in @error. Always call state_close() after opening. */
 int state_open(struct state *state, const char *path, char *error, size_t size);
-int state_create(struct state *state, const char *path, char *error,
-		 size_t size);
-/* The same, but STATE_STAGING may exist, which state_check_staging() refuses. */
+/* Create the directory and its parents if they are missing. Refuse one with other files in it. */
+int state_prepare(const char *path, char *error, size_t size);
+/* Both, but STATE_STAGING may exist, which state_check_staging() refuses. */
 int state_create_staged(struct state *state, const char *path, char *error, size_t size);
 int state_check_staging(const char *path, char *error, size_t size);
-/* state_create() without opening it. */
-int state_prepare(const char *path, char *error, size_t size);
 bool state_has(const struct state *state, const char *name);
 /* -1 with errno. */
 off_t state_size(const struct state *state, const char *name);

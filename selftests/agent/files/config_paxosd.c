@@ -104,7 +104,7 @@ static void check_names(void)
 	require_same_addresses();
 }
 
-/* As paxosd init writes it. That has no HeartbeatPort, which these addresses may need. */
+/* As paxosd config writes it. That has no HeartbeatPort, which these addresses may need. */
 static void check_first(void)
 {
 	char names[PAXOS_NL_MEMBERS_MAX][ADDRESS_NAME_SIZE], *list[PAXOS_NL_MEMBERS_MAX + 1] = { 0 };

@@ -95,7 +95,7 @@ def prometheus_scrapes_the_cluster():
     local.start("prometheus", [sys.argv[2], "--config.file=prometheus.yml", "--storage.tsdb.path=data",
                                f"--web.listen-address=127.0.0.1:{PROMETHEUS}"])
     hosts.begin("""[ ! -e /etc/paxos/one.conf ] ||
-        sed -i "/^Self/a Metrics = /run/node$N/paxosd.prom" /etc/paxos/one.conf
+        sed -i "/^Key/a Metrics = /run/node$N/paxosd.prom" /etc/paxos/one.conf
         mkdir -p /run/node$N""")
     for host, name in GATEWAYS.items():
         # httpd stands in for the node exporter, which passes the file on as it is.

@@ -65,7 +65,7 @@ static void a_host_without_its_memory_is_told_how_to_return(void **state)
 	view.state = PAXOS_NL_STATE_STOPPED;
 	view.wait = PAXOS_NL_WAIT_MEMORY;
 	check_says(&view, EXIT_ERROR, "paxosctl member replace 1 NEW ADDRESS");
-	check_says(&view, EXIT_ERROR, "from feature level 5, paxosd join");
+	check_says(&view, EXIT_ERROR, "otherwise run paxosd setup");
 }
 
 static void warnings_hide_no_other_problem(void **state)

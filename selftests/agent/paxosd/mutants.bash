@@ -66,8 +66,6 @@ mutant generation-outlives-its-log test_generation a_generation_does_not_outlive
 	membership/admission/generation.c 'state_remove(&storage.state, "generation")' '0'
 mutant drop-is-not-synced test_generation a_generation_does_not_outlive_its_log \
 	storage/state.c 'name, 0) ?: fsync(state->directory)' 'name, 0)'
-mutant init-keeps-the-generation net/init a_new_log_does_not_inherit_a_generation \
-	offline/setup.c '!found && generation_drop' '!found && join && generation_drop'
 
 # A cluster is founded only if every host in the file confirms that it has no state.
 mutant silence-confirms scenario/admission not_even_a_reinstalled_majority_founds_again \

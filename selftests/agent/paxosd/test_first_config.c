@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A new cluster begins with a list of addresses. */
-#include <errno.h>
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,7 +14,6 @@
 #include "disk.h"
 #include "offline/first_config.h"
 #include "kernel/members.h"
-#include "snapshot/configuration.h"
 
 static char *directory;
 static char path[128];
@@ -35,86 +34,45 @@ static int teardown(void **state)
 	return 0;
 }
 
-/* Without encryption, the file may go to a host with 1e1d7c9, which refuses unknown keys. */
-static void assert_released_keys(void)
+/* With standard output in the file @path. */
+static int print(char *const addresses[])
 {
-	FILE *file = fopen(path, "r");
-	char line[200], key[40] = " ";
+	const int file = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0644), out = dup(STDOUT_FILENO);
+	int result;
 
-	while (fgets(line, sizeof(line), file))
-		if (sscanf(line, "%30[A-Za-z]", key + 1) == 1)
-			assert_non_null(strstr(" Id Cluster Key Self AutoReplace LogSpace Address ",
-					       strcat(key, " ")));
-	fclose(file);
+	fflush(stdout);
+	dup2(file, STDOUT_FILENO);
+	result = first_config_print(addresses, error, sizeof(error));
+	dup2(out, STDOUT_FILENO);
+	close(file);
+	close(out);
+	return result;
 }
 
 static void test_members(void **state)
 {
-	char *const addresses[] = { "127.0.0.2", "127.0.0.1:7500", NULL };
+	char *const addresses[] = { "127.0.0.1:7500", NULL };
 	static struct config config, another;
 	char name[ADDRESS_NAME_SIZE];
 	struct stat status;
 
 	(void)state;
-	assert_int_equal(first_config_write(path, addresses, false, error,
-					    sizeof(error)), 0);
+	assert_int_equal(print(addresses), 0);
 	assert_int_equal(config_read(&config, path, error, sizeof(error)), 0);
 	assert_string_equal(config.warning, "");
-	assert_int_equal(config.n_members, 2);
+	assert_int_equal(config.n_members, 1);
 	assert_int_equal(config.log_space, 2ULL * PAXOS_NL_BYTES_MAX);
-	assert_released_keys();
-	assert_true(config.encryption_auto);
-	assert_string_equal(address_name(&config.members[0].address, name),
-			    "127.0.0.2:7400");
-	assert_string_equal(address_name(&config.members[1].address, name),
-			    "127.0.0.1:7500");
+	assert_int_equal(config.encryption, PAXOS_NL_ENCRYPTION_YES);
+	assert_string_equal(address_name(&config.members[0].address, name), "127.0.0.1:7500");
 	assert_int_equal(stat(path, &status), 0);
 	assert_int_equal(status.st_mode & 0777, 0600);
 
 	/* Another cluster never has this one's key or id. */
-	unlink(path);
-	assert_int_equal(first_config_write(path, addresses, true, error,
-					    sizeof(error)), 0);
+	assert_int_equal(print(addresses), 0);
 	assert_int_equal(config_read(&another, path, error, sizeof(error)), 0);
-	assert_int_equal(another.encryption, PAXOS_NL_ENCRYPTION_YES);
 	assert_memory_not_equal(config.key, another.key, sizeof(config.key));
 	assert_memory_not_equal(config.cluster, another.cluster,
 				sizeof(config.cluster));
-}
-
-static void test_self(void **state)
-{
-	char *const addresses[] = { "203.0.113.1", "127.0.0.1", NULL };
-	char *const elsewhere[] = { "203.0.113.1", "203.0.113.2", NULL };
-
-	(void)state;
-	assert_int_equal(first_config_write(path, elsewhere, false, error,
-					    sizeof(error)), -1);
-	assert_string_equal(error, "none of these addresses belongs to this host");
-	/* What paxosd.conf(5) forbids leaves no file. */
-	assert_int_equal(first_config_write(path, addresses, false, error,
-					    sizeof(error)), -1);
-	assert_non_null(strstr(error, "loopback"));
-	assert_int_equal(access(path, F_OK), -1);
-}
-
-/* The group's key is nowhere else: what was reported must survive a power cut. */
-static void test_is_on_the_disk(void **state)
-{
-	char *const one[] = { "127.0.0.1", NULL };
-	unsigned int i;
-
-	(void)state;
-	for (i = 1; i <= 2; i++) {
-		disk_reset(i);
-		disk_fail(DISK_FSYNC, i, EIO);
-		assert_int_equal(first_config_write(path, one, false, error,
-						    sizeof(error)), -1);
-		assert_non_null(strstr(error, "cannot write: Input/output error"));
-		assert_int_equal(access(path, F_OK), -1);
-	}
-	disk_reset(1);
-	assert_int_equal(first_config_write(path, one, false, error, sizeof(error)), 0);
 }
 
 /* The file was copied from another host, and Self is still that one's. */
@@ -141,26 +99,19 @@ static void test_which_member_this_is(void **state)
 static void test_refusals(void **state)
 {
 	char *const names[] = { "127.0.0.1", "host2", NULL };
-	char *const one[] = { "127.0.0.1", NULL };
-	char should[256];
+	char *const twice[] = { "127.0.0.1", "127.0.0.1", NULL };
 
 	(void)state;
-	assert_int_equal(first_config_write(path, names, false, error,
-					    sizeof(error)), -1);
+	assert_int_equal(print(names), -1);
 	assert_non_null(strstr(error, "'host2' must be "));
-	assert_int_equal(first_config_write(path, one, false, error, sizeof(error)), 0);
-	assert_int_equal(first_config_write(path, one, false, error, sizeof(error)), -1);
-	snprintf(should, sizeof(should), "%s exists already; without addresses, paxosd init uses it",
-		 path);
-	assert_string_equal(error, should);
+	assert_int_equal(print(twice), -1);
+	assert_string_equal(error, "'127.0.0.1' is listed twice");
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_members, setup, teardown),
-		cmocka_unit_test_setup_teardown(test_self, setup, teardown),
-		cmocka_unit_test_setup_teardown(test_is_on_the_disk, setup, teardown),
 		cmocka_unit_test(test_which_member_this_is),
 		cmocka_unit_test_setup_teardown(test_refusals, setup, teardown),
 	};

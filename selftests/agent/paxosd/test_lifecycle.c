@@ -60,9 +60,6 @@ static bool is_allowed(const struct lifecycle_facts *facts, struct lifecycle_ste
 		return step.cause == CAUSE_NONE;
 	case ACTION_ADMIT:
 		return facts->asked && facts->answer == CLAIM_GRANTED;
-	case ACTION_WAIVE:
-		return step.cause == CAUSE_UNCONFIRMED && facts->asked &&
-		       (facts->answer == CLAIM_TOO_OLD || facts->answer == CLAIM_UNUSED);
 	case ACTION_PREPARE:
 		return is_blank(facts) && facts->own == FOUNDING_EMPTY && !facts->alone &&
 		       !facts->heard &&
@@ -75,7 +72,8 @@ static bool is_allowed(const struct lifecycle_facts *facts, struct lifecycle_ste
 		if (step.cause == CAUSE_DAMAGE || step.cause == CAUSE_OLDER_COPY ||
 		    step.cause == CAUSE_DISPLACED)
 			return facts->automatic;
-		return step.cause != CAUSE_NO_LOG || facts->automatic || facts->set_up;
+		return (step.cause != CAUSE_NO_LOG && step.cause != CAUSE_LOST_MEMORY) ||
+		       facts->automatic || facts->set_up;
 	case ACTION_WAIT:
 		return repairs || twin || !(facts->answer == CLAIM_TAKEN && facts->lasts);
 	default:
@@ -96,7 +94,7 @@ static void no_combination_of_facts_breaks_a_rule(void **state)
 			fail_msg("combination %u: action %d for cause %d", n, step.action, step.cause);
 		seen |= 1U << step.action;
 	}
-	assert_int_equal(seen, (2U << ACTION_WAIVE) - 1);
+	assert_int_equal(seen, (2U << ACTION_FOUND) - 1);
 }
 
 static void a_host_waits_for_a_group_without_generations(void **state)

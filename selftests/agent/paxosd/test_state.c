@@ -8,8 +8,9 @@ static char error[WAL_ERROR_SIZE];
 
 static int create_and_close(const char *path)
 {
-	struct state directory;
-	const int result = state_create(&directory, path, error, sizeof(error));
+	struct state directory = { .directory = -1, .lock = -1 };
+	const int result = state_prepare(path, error, sizeof(error)) ?:
+			   state_open(&directory, path, error, sizeof(error));
 
 	state_close(&directory);
 	return result;
@@ -44,7 +45,7 @@ static void test_parents_may_be_read_only(void **state)
 	assert_non_null(strstr(error, "Input/output error"));
 }
 
-/* The second `paxosd init` finds the log, and reports success. */
+/* A second process finds the log, and goes by it. */
 static void test_names_that_were_seen_survive(void **state)
 {
 	struct fixture *fixture = fixture_of(state);

@@ -38,21 +38,19 @@ afresh() {
 	network_reset "$2"
 }
 
-# paxos_start MEMBERS ONE-WAY-DELAY [SED-COMMAND]: with the configuration that paxosd init
+# paxos_start MEMBERS ONE-WAY-DELAY [SED-COMMAND]: with the configuration that paxosd config
 # writes, edited by the command. Host 1 leads.
 paxos_start() {
 	local i first=/run/first$1.conf
+	local -a alone=()
 	afresh "$1" "$2"
 	mapfile -t members < <(seq "$1")
-	if [ ! -e "$first" ]; then
-		mkdir -p /var/lib/paxos
-		at 1 build/paxosd init "$first" "${members[@]/#/10.9.0.}" >>/run/agents 2>&1
-		rm -r /var/lib/paxos
-	fi
+	[ -e "$first" ] || build/paxosd config "${members[@]/#/10.9.0.}" >"$first"
+	[ "$1" -gt 1 ] || alone=(--alone)
 	for i in "${members[@]}"; do
-		sed "s|^Self = .*|Self = $i\nStateDirectory = /mnt/$i/state|; ${3-}" "$first" \
+		sed "s|^Key = .*|&\nSelf = $i\nStateDirectory = /mnt/$i/state|; ${3-}" "$first" \
 			>"/run/$i.conf"
-		await 0 at "$i" build/paxosd init "/run/$i.conf"
+		await 0 at "$i" build/paxosd setup "${alone[@]}" "/run/$i.conf"
 	done
 	for i in "${members[@]}"; do
 		serve "$i" build/paxosd "/run/$i.conf"

@@ -115,7 +115,7 @@ huge() {
 	scripts/cluster start 1 >&2
 	serves 1 "$1"
 	scripts/cluster grow >&2
-	on 1 paxosctl member add 2 10.77.0.2:7400 >&2 &
+	scripts/cluster start 2 >&2 &
 	serves 2 "$1"
 	wait
 	cat "${PAXOS_RUN:-/run/paxos-cluster}"/?.log >&2

@@ -310,12 +310,14 @@ a_container_uses_its_grant() {
 members_come_and_go() {
 	cluster grow 2
 	ctl 1 member add "$T" 3 10.77.0.3:7400
+	cluster start 3
 	ctl 1 member promote "$T" 3
 	ctl 1 member demote "$T" 3
 	cluster kill 3
 	sleep 1.2	# PAXOS_SILENCE_US: until then, it keeps the address at which it answered
 	until_true ctl 1 member move "$T" 3 10.77.0.33:7400
 	prints 10.77.0.33 1 member list
+	cluster start 4
 	ctl 1 member replace "$T" 3 4 10.77.0.4:7400
 	until_true prints before 4 kv get kept
 	prints epoch 2 member promote "$T" 4
@@ -362,7 +364,7 @@ a_new_cluster_is_set_up() {
 	rm -rf /var/lib/paxos
 	mkdir -p /var/lib/paxos
 	(umask 077 && paxosd config 10.77.0.2 >"$work/new.conf")
-	on 2 paxosd setup "$work/new.conf"
+	on 2 paxosd setup --alone "$work/new.conf"
 	spawn 2 paxosd "$work/new.conf"
 	until_true ctl 2 kv put new cluster
 	stop_spawned
@@ -389,9 +391,9 @@ a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 	cluster up 2 --minimal --set Election=no
 	install_programs today
 	lead 1
+	until_true ctl 1 level "$T" 6
 	cluster grow
-	until_true grep 'member 3 of group 1 runs' "$PAXOS_RUN/3.log"
-	ctl 1 member add "$T" 3 10.77.0.3:7400
+	cluster start 3
 	ctl 1 member promote "$T" 3
 	until_true on 1 paxosctl propose 'to be damaged'
 	until_true is_idle 3

@@ -34,7 +34,7 @@ make_disk() {
 
 erase_disk() { shell "$1" "rm -r $STATE"; }
 
-# Only sizes differ from what `paxosd init` writes. Memory may be half of LogSpace.
+# Only sizes differ from what `paxosd config` writes. Memory may be half of LogSpace.
 make_hosts() {
 	local i
 	need losetup mke2fs dmsetup
@@ -49,11 +49,11 @@ make_hosts() {
 		ln -s "$kept/paxosd-$i.log" "$PAXOS_RUN/$i.log"
 	done
 	undo stop_all_daemons
-	shell 1 "paxosd init $CONF ${HOSTS[*]/#/10.77.0.}"
-	sed -i 's/^LogSpace = .*/LogSpace = 16M\nMemory = 8M/' "$(conf_of 1)"
-	for i in "${HOSTS[@]:1}"; do
-		sed "s/^Self = .*/Self = $i/" "$(conf_of 1)" >"$(conf_of "$i")"
-		shell "$i" "paxosd init $CONF"
+	paxosd config "${HOSTS[@]/#/10.77.0.}" >"${work:?}/one.conf"
+	for i in "${HOSTS[@]}"; do
+		sed -e 's/^LogSpace = .*/LogSpace = 16M\nMemory = 8M/' -e "/^Key = /a Self = $i" \
+			"$work/one.conf" >"$(conf_of "$i")"
+		shell "$i" "paxosd setup $CONF"
 	done
 }
 

@@ -11,11 +11,11 @@ id_of() { sed -n 's/^Self = //p' "$(conf_of "$1")"; }
 next_host() { echo $(($1 % ${#HOSTS[@]} + 1)); }
 operates() { note operates "${FUNCNAME[1]}"; }
 
-# level I: the last host of a new cluster starts, which allows the feature level to rise.
-level() {
+# late_start I: the host has been off since the cluster was founded.
+late_start() {
 	operates
 	boot "$1"
-	until_true is "$1" level 6
+	until_true decides "$1"
 }
 
 # trim I: write until every member has deleted the part of its log that it has now.
@@ -112,7 +112,7 @@ reinstall() {
 	operates
 	nap 2000
 	plug "$1" up
-	until_true shell "$1" "paxosd join --again $CONF"
+	until_true shell "$1" "paxosd setup $CONF"
 	boot "$1"
 	until_true is "$1" voters ${#HOSTS[@]}
 	until_true is "$1" wait none
@@ -136,20 +136,9 @@ replace() {
 		printf '\n[Member]\nId = %s\nAddress = %s:7400\n' "$new" "$2" >>"$file"
 	fi
 	plug "$1" up
-	until_true shell "$1" "paxosd join $CONF"
+	until_true on "$other" paxosctl member remove "$old"
+	until_true shell "$1" "paxosd setup $CONF"
 	boot "$1"
-	until_true replaced "$other" "$old" "$new" "$(address "$1")"
 	until_true is "$1" self "$new"
 	until_true is "$1" voters ${#HOSTS[@]}
-}
-# replaced I OLD NEW ADDRESS: after an interruption, it may name the command to run next.
-replaced() {
-	local said
-	said=$(on "$1" paxosctl member replace --wait 10s "${@:2}" 2>&1) && return
-	say "$said"
-	case $said in
-	*'run paxosctl member add'*) on "$1" paxosctl member add "${@:3}" ;;
-	*'run paxosctl member promote'*) on "$1" paxosctl member promote --wait 10s "$3" ;;
-	esac
-	return 1
 }

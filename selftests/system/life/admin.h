@@ -113,8 +113,6 @@ char *config_get(const struct node *node, const char *key);
 void config_set(struct node *node, const char *key, const char *value);
 /* In its own [Member]. */
 void config_set_own(struct node *node, const char *key, const char *value);
-/* Does its file list other members, all of which have left? */
-bool config_lists_only_former(const struct node *node);
 /* Add the settings of this life. */
 void config_adjust(struct node *node);
 /* The file of @from, for @node as the member that it is, with all present members. */
@@ -152,7 +150,6 @@ bool runbook_back_up(struct step *step);
 bool runbook_restore(struct step *step);
 bool runbook_recover(struct step *step);
 bool mistake_older_copy(struct step *step);
-bool mistake_init_again(struct step *step);
 
 /* clone.c. @copy gets the disk and the address of @node, and stays off. */
 void node_clone(struct node *copy, const struct node *node, bool same_machine);

@@ -64,24 +64,6 @@ void config_set_own(struct node *node, const char *key, const char *value)
 	config_edit(node, heading, key, value);
 }
 
-bool config_lists_only_former(const struct node *node)
-{
-	char *text = tree_read(node->host, CONFIG), *at = text;
-	bool others = false, present = false;
-	const struct node *member;
-	unsigned int id;
-
-	while ((at = strstr(at + 1, "[Member]\n"))) {
-		if (sscanf(at, "[Member]\nId = %u", &id) != 1 || id == node->id)
-			continue;
-		others = true;
-		for_each_member(member)
-			present |= member->id == id;
-	}
-	free(text);
-	return others && !present;
-}
-
 void config_adjust(struct node *node)
 {
 	char key[32], value[32];

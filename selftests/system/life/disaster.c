@@ -249,25 +249,3 @@ bool mistake_older_copy(struct step *step)
 	node_await_verdict(step, node);
 	return true;
 }
-
-bool mistake_init_again(struct step *step)
-{
-	struct node *node = node_pick(step, VOTER, NULL);
-
-	if (!cluster_can_spare() || tree_has(node->host, STATE, "joined"))
-		return false;
-	node_stop_heard(node);
-	node_wipe(node);
-	insist(NULL, node, "paxosd init " CONFIG);
-	if (config_lists_only_former(node)) {
-		/* Nobody that it asks can answer, so it waits without voting. */
-		service_start(node);
-		task_sleep(10 * SECOND);
-		if (!look(node, "paxosctl health -t 1s")->status)
-			fail("host%u has lost its votes, and commits", NUMBER(node));
-		node_rejoin(step, node);
-		return true;
-	}
-	node_await_verdict(step, node);
-	return true;
-}

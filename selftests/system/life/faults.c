@@ -427,7 +427,6 @@ const struct action faults[] = {
 	{ "fault: damaged files", OPERATION, 2, fault_damage, .simulated = true },
 	{ "fault: an older copy", QUIET, 1, mistake_older_copy },
 	{ "fault: a clone with the same address", QUIET, 1, mistake_clone, .simulated = true },
-	{ "fault: paxosd init on a reinstalled host", QUIET, 1, mistake_init_again },
 	{ "fault: a minority is lost", QUIET, 2, check_minority },
 	{ 0 }
 };

@@ -47,7 +47,7 @@ struct step {
 /*
  * @sizes are lines for [Group]. @think is a client's mean time between calls; 0: no clients.
  * So many large keys of @ballast make snapshots take their time. With @one_file, hosts have no
- * Self and run `paxosd setup`. @manual turns AutoReplace off.
+ * Self. @manual turns AutoReplace off.
  * With @default_encryption, the files have no Encryption line.
  */
 extern struct settings {

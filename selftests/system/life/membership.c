@@ -109,19 +109,6 @@ static void node_enter(struct node *node, unsigned int id)
 	cluster_last_id = id > cluster_last_id ? id : cluster_last_id;
 }
 
-/* A file that only an interrupted `paxosd init` has seen is thrown away. */
-static void first_init(struct step *step, struct node *first, const char *addresses)
-{
-	while (run(step, first, "paxosd init " CONFIG "%s", addresses)->status) {
-		if (life_calm() > PATIENCE)
-			fail("paxosd init keeps failing");
-		narrate("host%u# rm -rf " CONFIG " " STATE, NUMBER(first));
-		tree_remove(first->host, CONFIG);
-		tree_remove(first->host, STATE);
-	}
-	config_adjust(first);
-}
-
 void cluster_await_level(void)
 {
 	struct patience patience = { 0 };
@@ -168,21 +155,6 @@ static void founders_set_up(struct step *step, const char *addresses)
 		node->host->disk->cut_in = 0;
 }
 
-static void founders_init(struct step *step, const char *addresses)
-{
-	struct node *node;
-
-	first_init(step, nodes, addresses);
-	for_each_member(node) {
-		if (node != nodes) {
-			config_derive(node, nodes);
-			insist(step, node, "paxosd init " CONFIG);
-		}
-		service_start(node);
-		task_sleep(pick_time(step, 2 * SECOND));
-	}
-}
-
 void cluster_found(struct step *step)
 {
 	char addresses[200] = "";
@@ -196,11 +168,7 @@ void cluster_found(struct step *step)
 		node_enter(node, NUMBER(node));
 		sprintf(addresses + strlen(addresses), " %s", node_address(node));
 	}
-	if (settings.one_file)
-		founders_set_up(step, addresses);
-	else
-		founders_init(step, addresses);
-	cluster_await_level();
+	founders_set_up(step, addresses);
 	cluster_grow(step, settings.newcomers);
 }
 
@@ -209,21 +177,6 @@ void node_set_up_new(struct step *step, struct node *node)
 	node_enter(node, cluster_last_id + 1);
 	config_derive(node, cluster_other(step, node));
 	node_set_up(step, node);
-}
-
-/* With a new id. */
-static void node_prepare(struct step *step, struct node *node)
-{
-	node_enter(node, cluster_last_id + 1);
-	config_derive(node, cluster_other(step, node));
-	insist(step, node, "paxosd join " CONFIG);
-	service_start(node);
-}
-
-static void node_add(struct step *step, const struct node *node)
-{
-	insist_elsewhere(step, node, "paxosctl member add %u %s:7400", node->id, node_address(node));
-	insist_elsewhere(step, node, "paxosctl member promote %u", node->id);
 }
 
 static void node_join(struct step *step, struct node *node)
@@ -343,6 +296,12 @@ bool runbook_demote(struct step *step)
 	return true;
 }
 
+static void node_add(struct step *step, const struct node *node)
+{
+	insist_elsewhere(step, node, "paxosctl member add %u %s:7400", node->id, node_address(node));
+	insist_elsewhere(step, node, "paxosctl member promote %u", node->id);
+}
+
 /* "If this was interrupted, run it again: it continues, or says what is left to do." */
 static void node_replace(struct step *step, struct node *node, unsigned int old_id)
 {
@@ -383,27 +342,21 @@ void node_rejoin(struct step *step, struct node *node)
 {
 	const unsigned int old_id = node->id;
 	const bool unaided = cluster_heals_itself() && !pick(step, 3);
+	const bool replaced = !unaided && !pick(step, 8);
 
-	if (settings.one_file && !unaided && pick(step, 2))
+	if (!unaided && !replaced && pick(step, 2))
 		service_stop(node);
 	else
 		node_forget_group(step, node);
 	node_wipe(node);
 	if (unaided) {
 		service_start(node);
-	} else if (settings.one_file) {
-		config_derive(node, node);
-		node_set_up(step, node);
-	} else if (!pick(step, 3)) {
-		node_prepare(step, node);
+	} else if (replaced) {
+		node_set_up_new(step, node);
 		node_replace(step, node, old_id);
-	} else if (pick(step, 3)) {
-		insist(step, node, "paxosd join --again " CONFIG);
-		service_start(node);
 	} else {
 		config_derive(node, node);
-		insist(step, node, "paxosd join " CONFIG);
-		service_start(node);
+		node_set_up(step, node);
 	}
 	node_heal(node);
 }

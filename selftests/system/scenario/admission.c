@@ -233,17 +233,40 @@ SCENARIO(former_founders_hear_the_members_that_their_file_lacks)
 }
 
 /* Its kernel still has the group of one that the mistake created. */
-SCENARIO(the_current_file_brings_back_a_host_that_was_initialized_again)
+SCENARIO(the_current_file_brings_back_a_host_that_founded_again)
 {
 	found_with_one_file(1);
 	set_up(2);
 	set_up(3);
 	check_fine();
 	reinstall(1);
-	ON(1, "paxosd init " CONFIG);
+	cut(1, 2, TRAFFIC_ALL);
+	cut(1, 3, TRAFFIC_ALL);
+	ON(1, "paxosd setup --alone " CONFIG);
 	service_start(NODE(1));
+	UNTIL(is(1, "state", "running"));
+	cut(1, 2, 0);
+	cut(1, 3, 0);
 	UNTIL(NODE(1)->refused);
 	node_wipe(NODE(1));
 	set_up(1);
 	check_fine();
+}
+
+/* Releases up to 1.6 left that if `paxosd join` got no answer. */
+SCENARIO(a_log_that_never_had_its_generation_counts_as_none)
+{
+	settings.manual = true;
+	found_with_one_file(3);
+	NODE(3)->wounded = true;
+	power_off(3);
+	tree_write(&hosts[3], STATE "/needs-generation", "");
+	node_switch_on(NODE(3));
+	UNTIL(NODE(3)->refused);
+	CHECK(strstr(NODE(3)->last_words, "run: paxosd setup"));
+	CHECK(!strncmp(run(NULL, NODE(3), "paxosd setup " CONFIG)->out.text, "changed", 7));
+	service_start(NODE(3));
+	node_await_vote(NODE(3));
+	CHECK(logged(3, "this host is generation"));
+	check_logs();
 }

@@ -113,7 +113,6 @@ SCENARIO(a_host_that_has_left_founds_only_other_clusters)
 	run_first_playbook();
 	CHECK(!has_log(1) && !has_log(2));
 	leave_by_command(1);
-	REFUSED(1, "never founds it again", 1, "paxosd init " CONFIG);
 	*strstr(first_file, "[Member]\nId = 2") = '\0';
 	config_write(NODE(1), first_file);
 	REFUSED(1, "never founds it again", 1, "paxosd setup --alone " CONFIG);

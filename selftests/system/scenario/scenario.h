@@ -51,7 +51,7 @@ bool ends_with(const struct process *process, int code, const char *words);
 /* For the runbooks of life/: it is never interrupted. */
 extern struct step calm;
 
-/* Hosts 1 to @count found a cluster, with @lines added to the file of paxosd init. Host 1 leads. */
+/* Hosts 1 to @count found a cluster, with @lines added to the file of paxosd config. Host 1 leads. */
 void found(unsigned int count, const char *lines);
 /* Set up @host with an unused id, and start it. */
 void join(unsigned int host);

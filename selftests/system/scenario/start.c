@@ -125,7 +125,7 @@ SCENARIO(a_group_that_runs_from_another_log_is_left_alone)
 	NODE(2)->wounded = true;
 	tree_copy(&hosts[2], COPY, &hosts[2], STATE);
 	second_refuses();
-	/* A host whose join is unconfirmed would give the kernel a random key. */
+	/* A log that lacks its generation would give the kernel a random key. */
 	tree_write(&hosts[2], STATE "/needs-generation", "");
 	cut(2, 1, TRAFFIC_TCP);
 	cut(2, 3, TRAFFIC_TCP);
@@ -225,7 +225,7 @@ SCENARIO(a_second_history_is_not_repaired_from_the_first)
 	NODE(1)->wounded = true;
 	node_reboot(NODE(1));
 	node_wipe(NODE(1));
-	ON(1, "paxosd init " CONFIG);
+	ON(1, "paxosd setup --alone " CONFIG);
 	service_start(NODE(1));
 	insist(NULL, NODE(1), "paxosctl propose ghost");
 	task_sleep(5 * SECOND);

@@ -11,7 +11,7 @@
 TTL=9000	# ms: the default
 POLL=400	# looking costs instructions, and waiting does not
 
-# hosts N [OPTION...]: a group as paxosd init sets it up. Host 1 leads.
+# hosts N [OPTION...]: a group as paxosd config sets it up. Host 1 leads.
 hosts() {
 	need_module paxos_kv
 	cluster up "$@"

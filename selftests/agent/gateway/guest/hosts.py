@@ -49,14 +49,13 @@ def await_boot():
 def begin(prelude=""):
     """Start the agents of a new group "one". PRELUDE precedes each host's commands."""
     await_boot()
-    on(1, f"{prelude}\npaxosd init /etc/paxos/one.conf 10.77.0.1 10.77.0.2 10.77.0.3")
+    on(1, f"{prelude}\npaxosd config 10.77.0.1 10.77.0.2 10.77.0.3 >/etc/paxos/one.conf")
     for host in 2, 3:
-        on(host, f"""{prelude}
-            scp -p host1:/etc/paxos/one.conf /etc/paxos/
-            sed -i "s/^Self = .*/Self = $N/" /etc/paxos/one.conf
-            paxosd init /etc/paxos/one.conf""")
+        on(host, f"{prelude}\nscp -p host1:/etc/paxos/one.conf /etc/paxos/")
     for host in ALL:
-        on(host, f"{prelude}\nsystemctl enable --now paxosd@one")
+        on(host, f"{prelude}\npaxosd setup /etc/paxos/one.conf\nsystemctl enable --now paxosd@one")
+    for host in ALL:
+        on(host, f"{prelude}\nuntil paxosctl health; do sleep 0.5; done")
     local.until(lambda: all(status(host)["level"] >= 4 for host in ALL))
 
 

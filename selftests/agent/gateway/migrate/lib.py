@@ -149,7 +149,7 @@ class Etcd(Server):
 
 
 class Member:
-    """The first member of a new cluster, as `paxosd init` leaves it."""
+    """The first member of a new cluster, with an empty state directory."""
 
     def __init__(self, gateway="", more=""):
         self.home = directory()
@@ -160,7 +160,7 @@ class Member:
                        f"Key = {run('paxosctl', 'genkey').stdout}Self = 1\n"
                        f"StateDirectory = {self.state}\n"
                        f"[Member]\nId = 1\nAddress = 127.0.0.1:7400\n{more}")
-        run("paxosd", "init", self.config)
+        os.mkdir(self.state, 0o700)
         self.fresh = self.files()
 
     def files(self):

@@ -20,7 +20,7 @@ def no_session_outlives_a_restore():
         systemctl stop paxosd@one
         paxosctl group del 1
         rm -r /var/lib/paxos/* $conf
-        paxosd init $conf 10.77.0.1
+        paxosd config 10.77.0.1 >$conf
         paxosctl snapshot restore -c $conf /tmp/backup
         systemctl enable --now paxosd@one""")
     cluster.await_gateways(1)
