@@ -6,12 +6,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "archive.h"
-#include "backup.h"
 #include "base/whole_file.h"
 #include "member/backup_record.h"
 #include "member/config.h"
 #include "paxosctl/cli/offline.h"
 #include "paxosctl/cli/print.h"
+#include "paxosctl/cli/subcommands.h"
 #include "snapshot.h"
 
 #define BACKUPS		"/var/backups"

@@ -13,6 +13,7 @@
 #include "member/control_snapshot.h"
 #include "paxosctl/cli/offline.h"
 #include "paxosctl/cli/print.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 #include "snapshot.h"
 #include "snapshot_barrier.h"

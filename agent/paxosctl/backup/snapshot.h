@@ -5,9 +5,6 @@
 #include "paxosctl/cli/command.h"
 #include "taken.h"
 
-extern const struct option_spec snapshot_save_options[];
-int run_snapshot_save(const struct arguments *arguments);
-
 /*
  * Take a snapshot that has every acknowledged write, or none. Returns an exit status; after
  * EXIT_FINE, the caller closes taken->fd.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* trust: a person decides whose state is right, where no majority does. */
 #include "member/control.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
-#include "trust.h"
 
 const struct option_spec trust_options[] = {
 	OPTION_GROUP,

@@ -10,8 +10,8 @@
 #include <sys/random.h>
 #include <unistd.h>
 #include <linux/paxos_address.h>
-#include "confirm.h"
 #include "paxosctl/cli/offline.h"
+#include "paxosctl/cli/subcommands.h"
 #include "resource/placement.h"
 #include "volume.h"
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "dlm.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
 const struct option_spec dlm_options[] = { OPTION_GROUP, OPTION_END };

@@ -5,8 +5,6 @@
 #include "member/control_dlm.h"
 #include "paxosctl/cli/command.h"
 
-extern const struct option_spec dlm_options[];
-int run_dlm(const struct arguments *arguments);
 /* @reason: why the group decides nothing, or "" */
 void dlm_print(uint32_t group, const char *reason,
 	       const struct control_dlm *dlm,

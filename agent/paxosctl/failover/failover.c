@@ -2,8 +2,8 @@
 /* The commands that steer services. They only change keys; paxos-failover acts on them. */
 #include <poll.h>
 #include <stdlib.h>
-#include "failover.h"
 #include "hosts.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/store/kv.h"
 #include "resource/placement.h"
 

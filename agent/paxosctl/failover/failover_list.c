@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* failover list: what each host reports about each service. */
-#include "failover.h"
 #include "fence.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/store/kv.h"
 #include "resource/placement.h"
 

@@ -7,6 +7,7 @@
 #include <linux/paxos_keys.h>
 #include "fence.h"
 #include "hosts.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/store/recipe.h"
 #include "paxosctl/cli/print.h"
 #include "paxosctl/cli/view.h"

@@ -60,7 +60,4 @@ bool fence_is_armed(struct store *store, uint8_t id, struct fence_host *host);
 /* EXIT_FINE, or EXIT_ERROR after a complaint that member @id is armed. */
 int fence_check_removal(const struct asking *asking, uint8_t id);
 
-extern const struct option_spec fence_options[];
-int run_fence(const struct arguments *arguments);
-
 #endif

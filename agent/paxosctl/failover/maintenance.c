@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 #include "fence.h"
-#include "maintenance.h"
 #include "paxosctl/cli/print.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
 const struct option_spec maintenance_options[] = {

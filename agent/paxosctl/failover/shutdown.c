@@ -11,8 +11,8 @@
 #include <sys/param.h>
 #include "fence.h"
 #include "member/config.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
-#include "shutdown.h"
 
 #define WAIT_MS		120000
 #define CALL_MS		3000

@@ -13,6 +13,7 @@
 #include <unistd.h>
 #include "member/control_dlm.h"
 #include "paxosctl/cli/interrupt.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 #include "resource/mapper.h"
 #include "resource/paths.h"

@@ -58,14 +58,4 @@ void volume_record_uuid(const struct arguments *arguments, const char *name,
 /* Kill the processes that use @device, and unmount it, as far as possible. */
 void volume_evict(const struct arguments *arguments, dev_t device);
 
-extern const struct option_spec volume_check_options[];
-extern const struct option_spec volume_close_options[];
-extern const struct option_spec volume_open_options[];
-extern const struct option_spec volume_list_options[];
-int run_volume_open(const struct arguments *arguments);
-int run_volume_check(const struct arguments *arguments);
-int run_volume_forget(const struct arguments *arguments);
-int run_volume_close(const struct arguments *arguments);
-int run_volume_list(const struct arguments *arguments);
-
 #endif

@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "paxosctl/cli/subcommands.h"
 #include "resource/block.h"
 #include "resource/mapper.h"
 #include "resource/placement.h"

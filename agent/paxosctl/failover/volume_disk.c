@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <stdlib.h>
+#include "paxosctl/cli/subcommands.h"
 #include "resource/placement.h"
 #include "volume_disk.h"
 

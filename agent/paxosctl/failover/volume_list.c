@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include "paxosctl/cli/subcommands.h"
 #include "resource/placement.h"
 #include "volume.h"
 

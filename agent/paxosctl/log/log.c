@@ -5,6 +5,7 @@
 #include <string.h>
 #include "log.h"
 #include "paxosctl/cli/names.h"
+#include "paxosctl/cli/subcommands.h"
 #include "propose.h"
 #include "store_entry.h"
 

@@ -4,11 +4,6 @@
 
 #include "paxosctl/cli/view.h"
 
-extern const struct option_spec log_options[];
-extern const struct option_spec read_options[];
-int run_log(const struct arguments *arguments);
-int run_read(const struct arguments *arguments);
-
 /**
  * struct entry - a chosen slot
  * @value: of the message that it was parsed from

@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "paxosctl/cli/names.h"
+#include "paxosctl/cli/subcommands.h"
 #include "propose.h"
 #include "store_entry.h"
 

@@ -25,9 +25,6 @@ struct outcome {
 	char reason[VIEW_REASON_SIZE];	/* unless it was chosen */
 };
 
-extern const struct option_spec propose_options[];
-int run_propose(const struct arguments *arguments);
-
 /*
  * outcome_get - send @request, which it frees, and wait for the outcome
  *

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include "campaign.h"
 #include "paxosctl/cli/names.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
 #define LOOK_EVERY 100	/* ms, if no event comes */

@@ -9,6 +9,7 @@
 #include "genkey.h"
 #include "member/config.h"
 #include "paxosctl/cli/print.h"
+#include "paxosctl/cli/subcommands.h"
 
 #define BASE64_SIZE sodium_base64_ENCODED_LEN(PAXOS_KEY_SIZE, \
 					      sodium_base64_VARIANT_ORIGINAL)

@@ -5,8 +5,6 @@
 #include "paxosctl/cli/command.h"
 #include <linux/paxos.h>
 
-int run_genkey(const struct arguments *arguments);
-int run_gencluster(const struct arguments *arguments);
 /* Read the key from a file. 0, or -1 after a complaint. */
 int key_read(const struct arguments *arguments, const char *path,
 	     uint8_t key[PAXOS_KEY_SIZE]);

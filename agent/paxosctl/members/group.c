@@ -7,6 +7,7 @@
 #include "group.h"
 #include "member/derive.h"
 #include "paxosctl/cli/names.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
 #define OPTION_CONFIG { "config", 'c', "FILE", \

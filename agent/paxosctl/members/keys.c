@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
+/* How far a group is that changes its key. */
 #include <inttypes.h>
-#include "keys.h"
 #include "member/control.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
 const struct option_spec keys_options[] = { OPTION_GROUP, OPTION_END };

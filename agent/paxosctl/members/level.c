@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
+/* The builds of the members, and the feature level that all of them know. */
 #include <inttypes.h>
 #include "leader.h"
-#include "level.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
 const struct option_spec level_options[] = {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
+/* Changes of the members: each is a configuration that has to be chosen. */
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 #include "leader.h"
-#include "member.h"
 #include "paxosctl/cli/names.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 #include "paxosctl/failover/fence.h"
 #include "paxosctl/failover/hosts.h"

@@ -2,9 +2,9 @@
 #include <errno.h>
 #include "leader.h"
 #include "paxosctl/cli/names.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 #include "paxosctl/failover/hosts.h"
-#include "transfer.h"
 
 #define LOOK_EVERY 100	/* ms, if no event comes */
 

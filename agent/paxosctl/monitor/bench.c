@@ -11,6 +11,7 @@
 #include <sys/param.h>
 #include "bench.h"
 #include "paxosctl/cli/interrupt.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
 #define DURATION_MAX_MS	60000
@@ -40,7 +41,7 @@ struct plan {
 	size_t n_rows;
 };
 
-static int read_options(const struct arguments *arguments, struct plan *plan)
+static int read_plan(const struct arguments *arguments, struct plan *plan)
 {
 	const char *only = arguments->n_operands ? arguments->operands[0] : NULL;
 	const char *duration = argument(arguments, "duration");
@@ -211,7 +212,7 @@ int run_bench(const struct arguments *arguments)
 
 	if (sodium_init() < 0)
 		return wrong(arguments, "cannot initialize libsodium");
-	if (read_options(arguments, &plan) || store_open(arguments, &bench.store))
+	if (read_plan(arguments, &plan) || store_open(arguments, &bench.store))
 		return EXIT_ERROR;
 	bench.duration = plan.duration;
 	draw_data(&bench, plan.size);

@@ -61,7 +61,4 @@ struct group_view;
 void bench_print(const struct bench *bench, const struct group_view *view,
 		 const struct measurement *rows, size_t n);
 
-extern const struct option_spec bench_options[];
-int run_bench(const struct arguments *arguments);
-
 #endif

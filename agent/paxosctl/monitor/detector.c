@@ -2,6 +2,7 @@
 /* Shows what the agent's failure detector thinks, and why. */
 #include <string.h>
 #include "detector.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
 const struct option_spec detector_options[] = { OPTION_GROUP, OPTION_END };

@@ -5,8 +5,6 @@
 #include "member/control.h"
 #include "paxosctl/cli/command.h"
 
-extern const struct option_spec detector_options[];
-int run_detector(const struct arguments *arguments);
 /* Print it as text, or as JSON if that was asked for. */
 void detector_print(uint32_t group, const struct control_detector *answer);
 

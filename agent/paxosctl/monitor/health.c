@@ -7,6 +7,7 @@
 #include "bundle.h"
 #include "health.h"
 #include "paxosctl/cli/names.h"
+#include "paxosctl/cli/subcommands.h"
 #include "status.h"
 
 const struct option_spec health_options[] = {

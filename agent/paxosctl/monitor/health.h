@@ -18,9 +18,6 @@ struct health {
 	uint64_t total;
 };
 
-extern const struct option_spec health_options[];
-int run_health(const struct arguments *arguments);
-
 /* One line, or one object. Returns an exit status. */
 int health_print(const struct health *health);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <string.h>
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 #include "stats.h"
 

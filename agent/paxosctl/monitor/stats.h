@@ -31,7 +31,4 @@ struct stats_view {
 /* Returns 0, or -1 with kernel_failure() set. */
 int stats_get(struct kernel *kernel, uint32_t group, struct stats_view *view);
 
-extern const struct option_spec stats_options[];
-int run_stats(const struct arguments *arguments);
-
 #endif

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "encryption.h"
 #include "paxosctl/cli/names.h"
-#include "paxosctl/members/member.h"
+#include "paxosctl/cli/subcommands.h"
 #include "status.h"
 
 #define MIB (1024.0 * 1024)

@@ -4,9 +4,6 @@
 
 #include "paxosctl/cli/view.h"
 
-extern const struct option_spec status_options[];
-int run_status(const struct arguments *arguments);
-
 void status_print(const struct group_view *view);
 void status_print_json(const struct group_view *view);
 

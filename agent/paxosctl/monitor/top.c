@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "base/clock.h"
+#include "paxosctl/cli/subcommands.h"
 #include "status.h"
 #include "top.h"
 

@@ -16,8 +16,6 @@ struct top_sample {
 	struct stats_view stats;
 };
 
-extern const struct option_spec top_options[];
-int run_top(const struct arguments *arguments);
 /*
  * Print what a screen shows, as text, or as a line of JSON: the status, the rates
  * since @before, and the latencies since @first.

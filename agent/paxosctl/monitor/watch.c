@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 #include "paxosctl/cli/names.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/log/log.h"
 #include "watch.h"
 

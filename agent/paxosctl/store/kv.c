@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "kv.h"
+#include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
 int store_open_group(const struct arguments *arguments, uint32_t group,

@@ -124,25 +124,4 @@ int limit_check(const struct arguments *arguments, uint32_t group, uint64_t limi
 /* kv watch, of one key or of all that begin with it. */
 int watch_keys(const struct arguments *arguments, const char *key, bool exact);
 
-extern const struct option_spec kv_get_options[];
-extern const struct option_spec kv_put_options[];
-extern const struct option_spec kv_del_options[];
-extern const struct option_spec kv_txn_options[];
-extern const struct option_spec kv_watch_options[];
-extern const struct option_spec kv_lease_options[];
-extern const struct option_spec kv_change_options[];
-extern const struct option_spec kv_status_options[];
-
-int run_kv_get(const struct arguments *arguments);
-int run_kv_put(const struct arguments *arguments);
-int run_kv_del(const struct arguments *arguments);
-int run_kv_txn(const struct arguments *arguments);
-int run_kv_watch(const struct arguments *arguments);
-int run_kv_lease(const struct arguments *arguments);
-int run_kv_compact(const struct arguments *arguments);
-int run_kv_limit(const struct arguments *arguments);
-int run_kv_history(const struct arguments *arguments);
-int run_kv_grants(const struct arguments *arguments);
-int run_kv_status(const struct arguments *arguments);
-
 #endif

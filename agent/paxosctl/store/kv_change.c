@@ -8,6 +8,7 @@
 #include "base/config_lines.h"
 #include "kv.h"
 #include "paxosctl/cli/print.h"
+#include "paxosctl/cli/subcommands.h"
 
 const struct option_spec kv_put_options[] = {
 	OPTION_GROUP,

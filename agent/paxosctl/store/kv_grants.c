@@ -7,6 +7,7 @@
 #include "lib/grants.h"
 #include "lib/module_missing.h"
 #include "kv.h"
+#include "paxosctl/cli/subcommands.h"
 
 static const char *name_of(const struct paxos_grant *grant)
 {

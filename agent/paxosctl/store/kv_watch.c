@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include "kv.h"
 #include "paxosctl/cli/print.h"
+#include "paxosctl/cli/subcommands.h"
 
 #define PAUSE_MS	10000	/* an answer comes by then in any case */
 #define CHECK_MS	2000	/* how often a watch asks a quorum */

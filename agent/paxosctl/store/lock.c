@@ -20,6 +20,7 @@
 #include "paxosctl/cli/child.h"
 #include "paxosctl/cli/interrupt.h"
 #include "paxosctl/cli/print.h"
+#include "paxosctl/cli/subcommands.h"
 #include "recipe.h"
 
 #define WAIT_MS		1000	/* in case a signal comes just before the wait */

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/random.h>
 #include "paxosctl/cli/print.h"
+#include "paxosctl/cli/subcommands.h"
 #include "recipe.h"
 
 const struct option_spec queue_push_options[] = {

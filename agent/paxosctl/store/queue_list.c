@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* queue len and queue list. */
 #include <inttypes.h>
+#include "paxosctl/cli/subcommands.h"
 #include "recipe.h"
 
 int run_queue_len(const struct arguments *arguments)

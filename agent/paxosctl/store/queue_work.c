@@ -12,6 +12,7 @@
 #include <unistd.h>
 #include "paxosctl/cli/child.h"
 #include "paxosctl/cli/interrupt.h"
+#include "paxosctl/cli/subcommands.h"
 #include "recipe.h"
 
 #define ATTEMPTS	5

@@ -13,32 +13,6 @@
 #define CLAIM_MS	30000
 #define TTL_MIN_MS	1000
 
-extern const struct option_spec lock_options[];
-extern const struct option_spec elect_options[];
-extern const struct option_spec queue_push_options[];
-extern const struct option_spec queue_pop_options[];
-extern const struct option_spec queue_release_options[];
-extern const struct option_spec queue_work_options[];
-extern const struct option_spec queue_options[];
-extern const struct option_spec service_register_options[];
-extern const struct option_spec service_options[];
-extern const struct option_spec service_watch_options[];
-
-int run_lock(const struct arguments *arguments);
-int run_elect(const struct arguments *arguments);
-int run_queue_push(const struct arguments *arguments);
-int run_queue_pop(const struct arguments *arguments);
-int run_queue_ack(const struct arguments *arguments);
-int run_queue_extend(const struct arguments *arguments);
-int run_queue_release(const struct arguments *arguments);
-int run_queue_retry(const struct arguments *arguments);
-int run_queue_work(const struct arguments *arguments);
-int run_queue_list(const struct arguments *arguments);
-int run_queue_len(const struct arguments *arguments);
-int run_service_register(const struct arguments *arguments);
-int run_service_list(const struct arguments *arguments);
-int run_service_watch(const struct arguments *arguments);
-
 /*
  * Can @name be part of a key? Returns EXIT_FINE, or EXIT_ERROR after a
  * complaint.

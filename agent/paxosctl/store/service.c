@@ -20,6 +20,7 @@
 #include "base/argument.h"
 #include "paxosctl/cli/child.h"
 #include "paxosctl/cli/print.h"
+#include "paxosctl/cli/subcommands.h"
 #include "recipe.h"
 
 const struct option_spec service_register_options[] = {
