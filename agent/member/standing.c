@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <stddef.h>
 #include <linux/paxos.h>
 #include "standing.h"
 
@@ -23,6 +24,28 @@ const char *standing_name(enum standing standing)
 	};
 
 	return names[standing];
+}
+
+const char *standing_wait_name(unsigned int wait)
+{
+	static const char *const names[] = {
+		[PAXOS_NL_WAIT_NONE] = "none",
+		[PAXOS_NL_WAIT_AGENT] = "agent",
+		[PAXOS_NL_WAIT_START] = "start",
+		[PAXOS_NL_WAIT_LEADER] = "leader",
+		[PAXOS_NL_WAIT_QUORUM] = "quorum",
+		[PAXOS_NL_WAIT_PROMISES] = "promises",
+		[PAXOS_NL_WAIT_DISK] = "disk",
+		[PAXOS_NL_WAIT_BEHIND] = "behind",
+		[PAXOS_NL_WAIT_MEMBER] = "member",
+		[PAXOS_NL_WAIT_MEMORY] = "memory",
+		[PAXOS_NL_WAIT_PATH] = "path",
+		[PAXOS_NL_WAIT_WITNESS] = "witness",
+		[PAXOS_NL_WAIT_FORGOT] = "forgot",
+		[PAXOS_NL_WAIT_DOUBLE] = "double",
+	};
+
+	return wait < sizeof(names) / sizeof(*names) ? names[wait] : NULL;
 }
 
 unsigned int standing_needed(const struct standing_facts *facts)

@@ -45,6 +45,8 @@ struct standing_facts {
 enum standing standing_of(const struct standing_facts *facts);
 /* For JSON and the metrics. */
 const char *standing_name(enum standing standing);
+/* Likewise, of an enum paxos_nl_wait; NULL if this version does not know it. */
+const char *standing_wait_name(unsigned int wait);
 /* How many voters this host's next step needs. */
 unsigned int standing_needed(const struct standing_facts *facts);
 /* It waits because too few are heard. A host that is no member counts nobody. */

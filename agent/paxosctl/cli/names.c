@@ -167,28 +167,6 @@ const char *name_phase(unsigned int phase)
 	return LOOK_UP(names, phase);
 }
 
-const char *name_wait(unsigned int wait)
-{
-	static const char *const names[] = {
-		[PAXOS_NL_WAIT_NONE] = "none",
-		[PAXOS_NL_WAIT_AGENT] = "agent",
-		[PAXOS_NL_WAIT_START] = "start",
-		[PAXOS_NL_WAIT_LEADER] = "leader",
-		[PAXOS_NL_WAIT_QUORUM] = "quorum",
-		[PAXOS_NL_WAIT_PROMISES] = "promises",
-		[PAXOS_NL_WAIT_DISK] = "disk",
-		[PAXOS_NL_WAIT_BEHIND] = "behind",
-		[PAXOS_NL_WAIT_MEMBER] = "member",
-		[PAXOS_NL_WAIT_MEMORY] = "memory",
-		[PAXOS_NL_WAIT_PATH] = "path",
-		[PAXOS_NL_WAIT_WITNESS] = "witness",
-		[PAXOS_NL_WAIT_FORGOT] = "forgot",
-		[PAXOS_NL_WAIT_DOUBLE] = "double",
-	};
-
-	return LOOK_UP(names, wait);
-}
-
 const char *name_outcome(unsigned int outcome)
 {
 	static const char *const names[] = {

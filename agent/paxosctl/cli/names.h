@@ -20,7 +20,6 @@ const char *name_durability(unsigned int durability);
 const char *name_role(unsigned int role);
 const char *name_state(unsigned int state);
 const char *name_phase(unsigned int phase);
-const char *name_wait(unsigned int wait);
 const char *name_outcome(unsigned int outcome);
 const char *name_kind(unsigned int kind);
 const char *name_event(unsigned int event);

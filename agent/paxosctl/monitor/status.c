@@ -523,7 +523,7 @@ void status_print_json(const struct group_view *view)
 	json_put_string("durability", name_durability(view->durability));
 	json_put_string("state", name_state(view->state));
 	json_put_string("phase", name_phase(view->phase));
-	json_put_string("wait", name_wait(view->wait));
+	json_put_string("wait", standing_wait_name(view->wait) ?: "unknown");
 	if (*view_reason(view, reason))
 		json_put_string("reason", reason);
 	else

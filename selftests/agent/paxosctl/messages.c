@@ -701,7 +701,7 @@ static void every_number_has_a_word(void **state)
 
 	(void)state;
 	for (i = PAXOS_NL_WAIT_NONE; i <= PAXOS_NL_WAIT_DOUBLE; i++)
-		assert_string_not_equal(name_wait(i), "unknown");
+		assert_non_null(standing_wait_name(i));
 	for (i = PAXOS_NL_EVENT_LEADER; i <= PAXOS_NL_EVENT_DOUBLE; i++)
 		assert_string_not_equal(name_event(i), "unknown");
 	assert_string_equal(name_event(99), "unknown");
