@@ -475,6 +475,7 @@ const struct command commands[] = {
 	},
 	{
 		.name = "level",
+		.operands = "",
 		.summary = "Show the members' builds",
 		.about = "Also shows the feature level that each build knows, and that of the group. The\n"
 			 "group's level rises by itself once all members know a higher one.",
