@@ -623,6 +623,7 @@ static void a_proposal_that_fails_is_explained(void **state)
 	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		message = group_message(cases[i].wait, 2, cases[i].leader);
 		nla_put_u32(message, PAXOS_A_EPOCH, cases[i].epoch);
+		nla_put_u8(message, PAXOS_A_REMOVED, cases[i].removed);
 		assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
 		view.commit.value = 0;	/* or it would be catching up */
 		outcome = cases[i].outcome;

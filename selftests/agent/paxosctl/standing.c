@@ -64,7 +64,7 @@ static void a_host_without_its_memory_is_told_how_to_return(void **state)
 	(void)state;
 	view.state = PAXOS_NL_STATE_STOPPED;
 	view.wait = PAXOS_NL_WAIT_MEMORY;
-	check_says(&view, EXIT_ERROR, "paxosctl member replace 1 NEW ADDRESS");
+	check_says(&view, EXIT_ERROR, "With AutoReplace it returns by itself");
 	check_says(&view, EXIT_ERROR, "otherwise run paxosd setup");
 }
 
