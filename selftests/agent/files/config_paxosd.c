@@ -4,9 +4,9 @@
  * of paxosd.conf(5), and can be reloaded. What paxosd writes, it reads back. No error shows a key.
  */
 #include <stdio.h>
+#include "../paxosd/redirect.h"
 #include "../paxosd/resolver.h"
 #include "member/config.h"
-#include "offline/first_config.h"
 #include "format.h"
 
 #define KEY		"c2l4dGVlbiBieXRlcyB4eA=="
@@ -104,6 +104,21 @@ static void check_names(void)
 	require_same_addresses();
 }
 
+/* Here, every address is this host's. */
+static void add_self(const char *path)
+{
+	static char text[1 << 14];
+	FILE *file = fopen(path, "r+");
+	const char *members;
+
+	REQUIRE(file);
+	text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
+	members = strstr(text, "[Member]");
+	REQUIRE(members && !fseek(file, members - text, SEEK_SET));
+	fprintf(file, "Self = 1\n%s", members);
+	REQUIRE(!fclose(file));
+}
+
 /* As paxosd config writes it. That has no HeartbeatPort, which these addresses may need. */
 static void check_first(void)
 {
@@ -118,7 +133,8 @@ static void check_first(void)
 		address_name(&member->address, list[i] = names[i]);
 	}
 	strcpy(path, trial_file("first.conf"));
-	REQUIRE(!first_config_write(path, list, config.encryption, trial_error, sizeof(trial_error)));
+	REQUIRE(!redirect_config(path, list, trial_error, sizeof(trial_error)));
+	add_self(path);
 	REQUIRE(!config_read(&again, path, trial_error, sizeof(trial_error)));
 	require_same_addresses();
 }

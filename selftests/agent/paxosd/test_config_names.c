@@ -12,7 +12,7 @@
 #include <cmocka.h>
 #include "disk.h"
 #include "member/config.h"
-#include "offline/first_config.h"
+#include "redirect.h"
 #include "resolver.h"
 
 static char *directory;
@@ -147,12 +147,12 @@ static void test_reload_and_boot_need_no_dns(void **state)
 	assert_string_equal(again.state_directory, directory);
 }
 
-static void test_init_keeps_names(void **state)
+static void test_config_keeps_names(void **state)
 {
-	char *const hosts[] = { "self", "127.0.0.2", NULL };
+	char *const hosts[] = { "self", NULL };
 
 	(void)state;
-	assert_int_equal(first_config_write(path, hosts, false, error, sizeof(error)), 0);
+	assert_int_equal(redirect_config(path, hosts, error, sizeof(error)), 0);
 	assert_int_equal(config_read(&config, path, error, sizeof(error)), 0);
 	assert_string_equal(config.names[0], "self");
 }
@@ -210,7 +210,7 @@ int main(void)
 		TEST(test_starts_without_dns),
 		TEST(test_saved_names_are_synced),
 		TEST(test_reload_and_boot_need_no_dns),
-		TEST(test_init_keeps_names),
+		TEST(test_config_keeps_names),
 		TEST(test_semicolon),
 		TEST(test_one_path),
 		TEST(test_sizes),

@@ -12,8 +12,8 @@
 #include <cmocka.h>
 #include "member/config.h"
 #include "disk.h"
-#include "offline/first_config.h"
 #include "kernel/members.h"
+#include "redirect.h"
 
 static char *directory;
 static char path[128];
@@ -37,16 +37,7 @@ static int teardown(void **state)
 /* With standard output in the file @path. */
 static int print(char *const addresses[])
 {
-	const int file = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0644), out = dup(STDOUT_FILENO);
-	int result;
-
-	fflush(stdout);
-	dup2(file, STDOUT_FILENO);
-	result = first_config_print(addresses, error, sizeof(error));
-	dup2(out, STDOUT_FILENO);
-	close(file);
-	close(out);
-	return result;
+	return redirect_config(path, addresses, error, sizeof(error));
 }
 
 static void test_members(void **state)
