@@ -78,13 +78,15 @@ secrets_are_in_the_gateways() {
 	also_secret "$(sed -n 2p /etc/paxos/tls.key)"
 	name=$(printf %s "$MARK-super-password" | head -c 20 | base64)
 	echo "app:$MARK-sasl" >/etc/paxos/users
+	keytab "$MARK-keytab" >/etc/paxos/keytab
 	echo "$MARK-token" >/etc/paxos/tokens
 	echo "$MARK-read-token" >/etc/paxos/read-tokens
 	configure etcd.conf "${tls[@]}" 'Listen = 127.0.0.1:2379, https://127.0.0.1:2380' \
 		'MetricsListen = 127.0.0.1:2381' "Metrics = $METRICS/etcd.prom"
 	configure zookeeper.conf "${tls[@]}" 'Listen = 127.0.0.1:2181, https://127.0.0.1:2281' \
 		'MetricsListen = 127.0.0.1:7000' "Metrics = $METRICS/zookeeper.prom" \
-		'SASLUserFile = /etc/paxos/users' "SuperDigest = super:$name" 'FourLetterWords = *'
+		'SASLUserFile = /etc/paxos/users' "SuperDigest = super:$name" 'FourLetterWords = *' \
+		'KerberosKeytab = /etc/paxos/keytab'
 	configure consul.conf "${tls[@]}" 'Listen = 127.0.0.1:8500, https://127.0.0.1:8501' \
 		'MetricsListen = 127.0.0.1:9107' "Metrics = $METRICS/consul.prom" \
 		'TokenFile = /etc/paxos/tokens' 'ReadOnlyTokenFile = /etc/paxos/read-tokens'
@@ -97,6 +99,24 @@ secrets_are_in_the_gateways() {
 	not succeeds 1 8500 PUT "/v1/kv/app?token=$MARK-wrong-token" ''
 	until_true word ruok
 	plant_in_etcd
+	plant_in_consul_acls
+}
+
+# keytab KEY: of the principal zookeeper/a@A, for AES-256. Its one entry has 64 bytes.
+keytab() {
+	printf '\5\2\0\0\0\100\0\2\0\1A\0\11zookeeper\0\1a\0\0\0\1\0\0\0\1\1\0\22\0\40%-32s' "$1"
+}
+
+plant_in_consul_acls() {
+	echo "00000000-0000-4000-8000-$MARK" >/etc/paxos/default-token
+	configure acl.conf 'Prefix = acl/' 'Listen = 127.0.0.1:8510' 'DNSListen = none' \
+		'ACLDefaultPolicy = deny' 'DefaultTokenFile = /etc/paxos/default-token'
+	unit paxos-consul 1 paxos-consul /etc/paxos/acl.conf
+	until_true succeeds 1 8510 PUT /v1/acl/bootstrap ''
+	also_secret "$(field SecretID "$(<"$work/answer")")"
+	succeeds 1 8510 PUT "/v1/acl/token?token=$(field SecretID "$(<"$work/answer")")" \
+		"{\"SecretID\": \"00000000-0000-4000-8001-$MARK\"}"
+	grep -q "$MARK" "$work/answer"
 }
 
 # Host 2's serves everybody, as by default. Its checks ask its own page of metrics.

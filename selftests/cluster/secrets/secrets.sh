@@ -84,8 +84,8 @@ the_journal_runs() {
 
 root_finds_those_that_only_files_hold() {
 	local place
-	for place in comment sasl token read-token service-token header body; do
-		planted $place grep -rh '' /etc/paxos
+	for place in comment sasl keytab token read-token service-token header body; do
+		planted $place grep -rah '' /etc/paxos
 	done
 	not has_no_secret /run/paxosd
 	planted value grep -rah -- -value /var/lib/paxos-2
@@ -159,7 +159,8 @@ no_gateway_shows_one_without_a_login() {
 	local path
 	{
 		for path in 2379/{health,version,metrics,debug/vars} {2381,7000,9107}/metrics \
-			8500/v1/{kv/app,agent/{self,checks,services,metrics}}; do
+			8500/v1/{kv/app,agent/{self,checks,services,metrics}} \
+			8510/v1/{acl/{tokens,token/self},agent/self}; do
 			on 1 http "${path%%/*}" GET "/${path#*/}"
 		done
 		request 1 2379 POST /v3/kv/range '{"key": "YXBw"}'
