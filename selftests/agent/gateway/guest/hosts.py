@@ -47,7 +47,7 @@ def await_boot():
 
 
 def begin(prelude=""):
-    """Start the agents of a new group "one". PRELUDE precedes each host's commands."""
+    """Start the agents of a new group "one". PRELUDE precedes each host's two steps."""
     await_boot()
     on(1, f"{prelude}\npaxosd config 10.77.0.1 10.77.0.2 10.77.0.3 >/etc/paxos/one.conf")
     for host in 2, 3:
@@ -55,7 +55,7 @@ def begin(prelude=""):
     for host in ALL:
         on(host, f"{prelude}\npaxosd setup /etc/paxos/one.conf\nsystemctl enable --now paxosd@one")
     for host in ALL:
-        on(host, f"{prelude}\nuntil paxosctl health; do sleep 0.5; done")
+        on(host, "until paxosctl health; do sleep 0.5; done")
     local.until(lambda: all(status(host)["level"] >= 4 for host in ALL))
 
 
