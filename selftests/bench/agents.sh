@@ -23,8 +23,8 @@ at_highest_level() {
 }
 
 # Each agent has its directory in /mnt/HOST. The first leads. $encryption (yes) is the
-# setting, and $network (10.9.0) begins the members' addresses. The
-# group is at the highest feature level.
+# setting, and $network (10.9.0) begins the members' addresses.
+# The group is at the highest feature level.
 agents_start() {
 	local i j
 	for i in 1 2 3; do

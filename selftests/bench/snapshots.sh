@@ -145,8 +145,8 @@ join() {
 	nsenter --net=/run/netns/paxos-1 \
 		kv_burst key 4000000000 $VALUE "${3:-4}" $(($1 * PER_MIB / 2)) &
 	load=$!
-	$cluster start 2 >&2
 	began=$(ms) commit=$(state 1 commit)
+	$cluster start 2 >&2
 	await is_level && took=$(($(ms) - began)) || took=never
 	echo "join store_mib=$1 log_space_mib=$2 ms=$took" \
 		"load_mib_per_s=$((($(state 1 commit) - commit) * 1000 / PER_MIB / ($(ms) - began)))" \

@@ -20,7 +20,7 @@ disk() { { du -skc "$PAXOS_RUN"/state-* 2>"$work/du" || true; } | awk 'END { pri
 # KiB of the kernel and of all processes, without files in memory.
 ram() { echo $(($(memory) - $(awk '/^Shmem:/ { print $2 }' /proc/meminfo))); }
 
-a_cluster_begins_with_paxosd_init() {
+a_cluster_is_founded() {
 	# Jumbo frames only save time. Memory may be half of LogSpace at most.
 	cluster up 3 --mtu 9000 --set LogSpace=$((LOG / 1024))M --set Memory=$((LOG / 2048))M
 	until_true is_fine 1
@@ -79,7 +79,7 @@ and_a_reboot_of_the_others() {
 }
 
 run_tests \
-	a_cluster_begins_with_paxosd_init \
+	a_cluster_is_founded \
 	it_takes_many_times_its_limits_through_one_host \
 	memory_and_disk_use_are_flat \
 	every_key_outlives_that_host \

@@ -10,7 +10,7 @@ import raw
 ADDRESSES = ",".join(f"127.0.0.1:{port}" for port in hosts.PORTS.values())
 
 
-def three_hosts_begin_with_paxosd_init():
+def three_hosts_found_a_cluster():
     hosts.begin()
     for host in hosts.ALL:
         hosts.on(host, """printf '%s\\n' 'Listen = 0.0.0.0:2181' 'AllowPlaintext = yes' \\

@@ -43,6 +43,6 @@ tests = [test for stage in stages or USUAL for test in STAGES[stage]]
 with tap.run():
     hosts.boot(kernel, "one", {"paxos-zookeeper": 2181})
     # Each test relies on the state that the one before has left.
-    for test in cluster.three_hosts_begin_with_paxosd_init, *tests, the_kernel_has_not_complained:
+    for test in cluster.three_hosts_found_a_cluster, *tests, the_kernel_has_not_complained:
         if not tap.check(test, "zkcli", "holder", "waiter", *clickhouse.REPLICAS):
             break
