@@ -98,6 +98,20 @@ setup_brings_a_host_back_once() {
 	refused 1 'host 2 does not come up' cluster start 2
 }
 
+# Releases up to 1.6 could give a host another id. Its file then still has the former one.
+also_one_that_once_got_a_new_id() {
+	local state=$PAXOS_RUN/state-2
+	mv "$state" "$work/2"
+	mkdir -m 700 "$state"
+	mv "$work/2" "$state"
+	echo 2 >"$state/successor"
+	sed -i -E 's/^(Self|Id) = 2$/\1 = 9/' "$PAXOS_RUN/2.conf"
+	refused 1 'host 2 does not come up' cluster start 2
+	on 2 paxosd setup "$PAXOS_RUN/2.conf" | grep '^changed.* member 2 '
+	cluster start 2
+	until_true is 2 voters 3
+}
+
 run_tests \
 	three_hosts_decide_without_disk_and_agent \
 	the_loss_of_one_host_loses_nothing \
@@ -105,4 +119,5 @@ run_tests \
 	so_a_second_loss_stops_the_group_rather_than_its_agreement \
 	an_agent_does_not_start_a_member_that_lost_its_memory \
 	and_a_fresh_host_takes_its_place \
-	setup_brings_a_host_back_once
+	setup_brings_a_host_back_once \
+	also_one_that_once_got_a_new_id
