@@ -68,13 +68,17 @@ a_host_is_given_by_name_or_as_self() {
 		cluster exec 1 paxosctl member demote node3
 	cluster exec 1 paxosctl member promote node2 | grep 'member 2 is already a voter'
 	on 2 paxosctl transfer --to self | grep 'member 2 leads'
-	# A recorded name takes precedence over DNS, and outlasts the membership.
-	record 33 3 node2
-	record 44 4 node2
-	refused 1 "'node2' names several hosts.*: 3 .node2., 4 .node2." \
-		cluster exec 1 paxosctl fence --off node2
+	# A recorded name outlasts the membership, and does not override DNS.
+	record 55 5 node2
+	refused 1 "'node2' names several hosts.*: 2 .10.77.0.2:7400., 5 .node2." \
+		cluster exec 1 paxosctl member remove node2
+	on 1 paxosctl fence --off 5
+	record 33 3 gone
+	record 44 4 gone
+	refused 1 "'gone' names several hosts.*: 3 .gone., 4 .gone." \
+		cluster exec 1 paxosctl fence --off gone
 	on 1 paxosctl fence --off 4
-	cluster exec 1 paxosctl fence --off node2
+	cluster exec 1 paxosctl fence --off gone
 	refused 1 'host 3 need not' on 1 paxosctl fence --off 3
 }
 

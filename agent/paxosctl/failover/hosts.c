@@ -120,8 +120,8 @@ static int hosts_search(const struct arguments *arguments, struct kernel *kernel
 	if (!strcmp(text, "self"))
 		return EXIT_FINE;
 	hosts_read_names(&hosts);
-	/* DNS may be down when a host is, so it comes last. */
-	set = hosts_called(&hosts, text) ?: hosts_at(&hosts.view, text);
+	/* A replacement may have the name of a dead member, so neither source overrides the other. */
+	set = hosts_called(&hosts, text) | hosts_at(&hosts.view, text);
 	for (end = now_ms() + ms; !set && now_ms() < end; set = hosts_called(&hosts, text)) {
 		change_nap();
 		hosts_read_names(&hosts);

@@ -480,7 +480,7 @@ static int check_replace(const struct asking *asking,
 		return EXIT_FINE;
 	if (!is_at(is, address))
 		return wrong(asking->arguments,
-			     "member %u exists, with another address: give the fresh host an id that was never used",
+			     "member %u exists, with another address: give the former member by its id, and an unused id for the fresh host",
 			     is->id);
 	if (was && was->role == PAXOS_NL_ROLE_VOTER &&
 	    is->role == PAXOS_NL_ROLE_VOTER && !joined_last(asking, is->id))
