@@ -58,9 +58,8 @@ ends_well() {
 	until_true is_fine "$1"
 }
 
-# three_hosts [SCRIPT]: as for new_cluster.
 three_hosts() {
-	new_cluster 3 "/^Self/d; ${1-}"
+	new_cluster 3 '/^Self/d'
 	until_true on 1 paxosctl kv put greeting 'Hello World'
 	until_true is_fine 1
 }
