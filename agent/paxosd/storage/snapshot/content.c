@@ -53,14 +53,16 @@ int snapshot_verify(int directory, const char *path,
 		    struct snapshot_content *content, char *error, size_t size)
 {
 	struct snapshot_reader reader;
+	const int result = snapshot_open(&reader, directory, path);
 
-	return verify_file(&reader, snapshot_open(&reader, directory, path), content, error, size);
+	return verify_file(&reader, result, content, error, size);
 }
 
 int snapshot_verify_fd(int fd, const char *name,
 		       struct snapshot_content *content, char *error, size_t size)
 {
 	struct snapshot_reader reader;
+	const int result = snapshot_open_fd(&reader, fd, name);
 
-	return verify_file(&reader, snapshot_open_fd(&reader, fd, name), content, error, size);
+	return verify_file(&reader, result, content, error, size);
 }
