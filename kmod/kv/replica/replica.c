@@ -8,6 +8,7 @@
 #include <linux/user_namespace.h>
 #include <linux/vmalloc.h>
 #include <linux/wait_bit.h>
+#include <net/net_namespace.h>
 #include <net/netns/generic.h>
 #include "base/block.h"
 #include "kv/replica/replica.h"
