@@ -16,8 +16,10 @@ SYSTEM_CLIENT := $(call system_objects,$(SYSTEM)/life/client $(SYSTEM_LIB))
 SYSTEM_LIFE := $(filter-out $(SYSTEM_CLIENT), \
 	$(call system_objects,$(wildcard $(SYSTEM)/life/*.c) $(LINEAR_SOURCES)))
 SYSTEM_SCENARIOS := $(call system_objects,$(wildcard $(SYSTEM)/scenario/*.c))
+# The modules of kmod/ that modprobe loads. Each has a header in kernel/, and a line in kernel/boot.c.
+SYSTEM_LOADABLE :=
 SYSTEM_MODULES := $(filter-out $(KV_SOURCES),$(wildcard $(addsuffix /*.c,kmod \
-	$(addprefix kmod/,base group consumer net netlink kv kv/*))))
+	$(addprefix kmod/,base group consumer net netlink kv kv/* $(SYSTEM_LOADABLE)))))
 SYSTEM_KERNEL := $(call system_objects,$(SYSTEM_MODULES) $(wildcard $(SYSTEM)/kernel/*.c))
 SYSTEM_IMAGES := $(addprefix $(SYSTEM_B)/,kernel.so paxosd.so paxosctl.so client.so)
 
@@ -45,13 +47,17 @@ $(SYSTEM_B)/include/made: $(SYSTEM_MODULES) $(wildcard kmod/*/*.h kmod/kv/*/*.h)
 			sort -u | grep -vxE '$(SYSTEM_REAL_HEADERS)'); do \
 		[ -e $(@D)/$$name ] || install -D -m 644 /dev/null $(@D)/$$name || exit; \
 	done; touch $@
+system_loadable = $(filter $(SYSTEM_LOADABLE),$(notdir $(@D)))
 $(SYSTEM_KERNEL): | $(SYSTEM_B)/include/made
 $(SYSTEM_KERNEL): SYSTEM_FLAGS += -fno-sanitize=alignment,nonnull-attribute
 $(SYSTEM_KERNEL): BASE_CFLAGS = $(CORE_CFLAGS) -Ikmod/include -I. -I$(SYSTEM) \
 	-I$(SYSTEM_B)/include -iquote $(SYSTEM)/kernel -include $(SYSTEM)/kernel/netlink.h \
 	-fno-strict-aliasing -fno-strict-overflow -fno-delete-null-pointer-checks \
 	-Wno-sign-compare -Wno-missing-field-initializers -Wno-pointer-sign -Wno-type-limits \
-	-DPAXOS_BUILD='"$(VERSION)"' -DMODULE_INIT=$(if $(findstring /kv/,$@),paxos_kv,paxos)_module_init
+	-Wno-maybe-uninitialized \
+	-DPAXOS_BUILD='"$(VERSION)"' \
+	-DMODULE_INIT=$(or $(system_loadable),$(if $(findstring /kv/,$@),paxos_kv,paxos))_module_init \
+	$(system_loadable:%=-include $(SYSTEM)/kernel/%.h)
 
 $(SYSTEM_B)/wraps: $(SYSTEM_MACHINE)
 	@nm -P --defined-only $^ | sed -n 's/^__wrap_\([^ ]*\) .*/--wrap=\1/p' >$@

@@ -291,9 +291,13 @@ __printf(1, 2) void printk(const char *format, ...);
 #define pr_warn_ratelimited			pr_err
 #define pr_notice_ratelimited			pr_err
 #define panic					fail
-#define emergency_restart()			host_die()
+#define emergency_restart()			host_reset("its lease")
 
-#define utsname()		(&(struct { const char *nodename; }){ "host" })
+extern struct new_utsname {
+	char nodename[16];
+} kernel_name;
+
+#define utsname()		(&kernel_name)
 #define get_random_bytes	draw_bytes
 #define get_random_u32()	((u32)draw(1ULL << 32))
 #define get_random_u64()	((u64)draw(UINT64_MAX))

@@ -1,40 +1,63 @@
 // SPDX-License-Identifier: GPL-2.0
-/* paxos.ko is loaded at boot, and paxos_kv.ko when its family is first asked for. */
+/* paxos.ko is loaded at boot, paxos_kv.ko when its family is first asked for, and others by modprobe. */
 
 int paxos_module_init(void);
 int paxos_kv_module_init(void);
 
 bool kernel_lacks_cipher;
+struct new_utsname kernel_name;
 
-static void module_load(const char *name, int (*init)(void))
+static struct module {
+	const char *name, *needs;
+	int (*init)(void);
+	bool loaded;
+} modules[] = {
+	{ "paxos", NULL, paxos_module_init },
+	{ "paxos_kv", NULL, paxos_kv_module_init },
+};
+
+static void module_load(struct module *module)
 {
-	if (init())
-		fail("%s.ko does not load", name);
-	host_module_loaded(name);
+	if (xchg(&module->loaded, true))
+		return;
+	if (module->init())
+		fail("%s.ko does not load", module->name);
+	host_module_loaded(module->name);
+}
+
+static int kernel_modprobe(const char *name)
+{
+	static DEFINE_MUTEX(loading);
+	struct module *module = modules;
+
+	while (strcmp(module->name, name))
+		if (++module == modules + COUNT(modules))
+			return -ENOENT;
+	if (module->needs)
+		kernel_modprobe(module->needs);
+	mutex_lock(&loading);
+	module_load(module);
+	mutex_unlock(&loading);
+	return 0;
 }
 
 void request_family(const char *name)
 {
-	static DEFINE_MUTEX(loading);
-	static bool loaded;
-
-	if (strcmp(name, "paxos_kv"))
-		return;
-	mutex_lock(&loading);
-	if (!xchg(&loaded, true))
-		module_load(name, paxos_kv_module_init);
-	mutex_unlock(&loading);
+	if (!strcmp(name, "paxos_kv"))
+		kernel_modprobe(name);
 }
 
 static void kernel_boot(void)
 {
 	kernel_lacks_cipher = this_host->lacks_cipher;
+	snprintf(kernel_name.nodename, sizeof(kernel_name.nodename), "host%u", this_host->number);
 	system_dfl_wq = workqueue_new(0);
-	module_load("paxos", paxos_module_init);
+	module_load(modules);
 }
 
 const struct kernel kernel = {
 	.boot = kernel_boot,
+	.modprobe = kernel_modprobe,
 	.netlink_socket = netlink_socket,
 	.routes_flush = routes_flush,
 };

@@ -9,12 +9,9 @@
 #include <net/if.h>
 #include <netinet/ip.h>
 #include <netinet/udp.h>
-#include <sys/stat.h>
+#include "fs.h"
 #include "machine/network.h"
 #include "skbuff.h"
-
-typedef struct { uid_t val; } kuid_t;
-typedef struct { gid_t val; } kgid_t;
 
 struct user_namespace {};
 
@@ -49,31 +46,9 @@ extern const struct cred init_cred;
 #define ns_capable_noaudit(ns, what)	((void)(ns), true)
 #define file_ns_capable(file, ns, what)	((void)(file), (void)(ns), true)
 
-/* No descriptor can be handed to the kernel, so there is no watchdog. */
-struct inode {
-	mode_t i_mode;
-	kuid_t i_uid;
-};
-
-struct file {
-	const struct cred *f_cred;
-	struct inode *f_inode;
-	const struct {
-		long (*unlocked_ioctl)(struct file *file, unsigned int command, unsigned long argument);
-	} *f_op;
-};
-
-#define file_inode(file)		((file)->f_inode)
-#define fget(fd)			((struct file *)NULL)
-#define get_file(file)			(file)
-#define fput(file)			((void)(file))
-#define get_unused_fd_flags(flags)	(-EMFILE)
-#define put_unused_fd(fd)		((void)0)
-#define fd_install(fd, file)		((void)0)
-
 struct net {
 	struct user_namespace *user_ns;
-	void *generic[4];
+	void *generic[8];
 };
 
 struct pernet_operations {

@@ -10,7 +10,7 @@
  */
 
 #include <sys/types.h>
-#include "schedule.h"
+#include "device.h"
 
 #define DISK_BLOCK	4096
 #define DISK_SECTOR	512
@@ -37,6 +37,7 @@ struct contents {
  * @limited: it counts against disk.capacity, as all does that is created in it
  * @has_orphans: the cache may have blocks that a failed sync has left
  * @lock: the file that has flock() on it
+ * @device: of a device file
  */
 struct inode {
 	struct inode *next, **link;
@@ -49,6 +50,7 @@ struct inode {
 	unsigned int users, references;
 	bool limited, has_orphans;
 	void *lock;
+	struct device_node device;
 };
 
 /**

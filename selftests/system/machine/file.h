@@ -19,16 +19,19 @@ struct open_file;
 struct file_ops {
 	ssize_t (*read)(struct open_file *file, void *bytes, size_t size);
 	ssize_t (*write)(struct open_file *file, const void *bytes, size_t size);
+	long (*ioctl)(struct open_file *file, unsigned long request, void *argument);
 	short (*poll)(struct open_file *file, bool watch);
 	void (*close)(struct open_file *file);
 	void (*abandon)(struct open_file *file);
 };
 
-/* It is closed when @opens falls to 0, and freed when @pins has, too. */
+/* It is closed when @opens falls to 0, and freed when @pins has, too. A device has @kind and @number. */
 struct open_file {
 	const struct file_ops *ops;
 	unsigned int opens, pins;
 	int flags;
+	mode_t kind;
+	dev_t number;
 	struct waiters waiters;
 };
 

@@ -45,15 +45,21 @@ void host_install(struct host *host)
 
 void host_boot(struct host *host)
 {
+	uint64_t boot = host->product + world_now;
 	struct host *caller = this_host;
-	char product[40];
+	char id[40];
 
 	host->boots++;
 	host->booted = world_now;
 	host->last_pid = 100;
+	tree_remove(host, "/dev");
+	tree_remove(host, "/proc");
 	tree_remove(host, "/sys");
-	snprintf(product, sizeof(product), "%036" PRIx64 "\n", host->product);
-	tree_write(host, "/sys/class/dmi/id/product_uuid", product);
+	snprintf(id, sizeof(id), "%08x-%04x-4000-%04x-000000000000\n", (uint32_t)draw_from(&boot, 1ULL << 32),
+		 host->number, host->boots);
+	tree_write(host, "/proc/sys/kernel/random/boot_id", id);
+	snprintf(id, sizeof(id), "%036" PRIx64 "\n", host->product);
+	tree_write(host, "/sys/class/dmi/id/product_uuid", id);
 	host->image = image_take("kernel");
 	host->kernel = image_symbol(host->image, "kernel");
 	this_host = host;
@@ -84,13 +90,29 @@ static void host_power_ends(struct alarm *alarm)
 	host_cut_power(PARENT(alarm, struct host, power));
 }
 
-void host_die(void)
+static void host_halt(void)
 {
 	this_host->paused_until = FOREVER;
 	this_host->power.ring = host_power_ends;
 	alarm_set(&this_host->power, world_now);
+}
+
+void host_die(void)
+{
+	host_halt();
 	for (;;)
 		task_block(FOREVER);
+}
+
+void host_reset(const char *why)
+{
+	if (this_host->resets)
+		this_host->resets(this_host, why);
+	else
+		fail("host%u resets itself: %s", this_host->number, why);
+	if (this_task)
+		host_die();
+	host_halt();
 }
 
 void host_set_address(struct host *host, uint32_t address)

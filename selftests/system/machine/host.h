@@ -10,6 +10,8 @@
 /* What kernel.so exports, as "kernel". */
 struct kernel {
 	void (*boot)(void);
+	/* @name has _ for -. Returns 0, or -ENOENT. It may sleep. */
+	int (*modprobe)(const char *name);
 	struct socket_file *(*netlink_socket)(void);
 	/* An address has changed. */
 	void (*routes_flush)(void);
@@ -30,6 +32,7 @@ struct kernel {
  * @last_attribute: if not 0, its netlink families know none after this
  * @paused_until: nothing runs on it before then
  * @lacks_cipher: the next kernel that it boots cannot encrypt
+ * @resets: is told why the host is about to reset itself; NULL: that fails the life
  * @kernel: NULL while the power is off
  * @sockets: those that are bound, of all families
  */
@@ -46,6 +49,7 @@ struct host {
 	unsigned int last_attribute;
 	uint64_t paused_until;
 	struct disk *disk;
+	void (*resets)(struct host *host, const char *why);
 	const struct kernel *kernel;
 	struct image *image;
 	struct task *tasks;
@@ -75,6 +79,8 @@ void host_boot(struct host *host);
 void host_cut_power(struct host *host);
 /* From one of its own tasks. */
 __attribute__((noreturn)) void host_die(void);
+/* this_host resets itself. In an interrupt, this returns, and nothing runs after that one. */
+void host_reset(const char *why);
 void host_set_address(struct host *host, uint32_t address);
 void host_module_loaded(const char *name);
 /* How long a task that is woken takes to run. */

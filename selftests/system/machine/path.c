@@ -75,6 +75,8 @@ static int path_open(int from, const char *path, int flags, mode_t mode)
 		return libc_result(-ENOTDIR);
 	if (flags & O_ACCMODE && S_ISDIR(place.inode->mode))
 		return libc_result(-EISDIR);
+	if (place.inode->device.open)
+		return device_open(&place.inode->device, place.inode->mode, flags);
 	if (flags & O_TRUNC)
 		inode_truncate(place.inode, 0);
 	/* That may reach the disk long before what is written next. */

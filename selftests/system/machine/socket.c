@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <linux/netlink.h>
 #include <net/if.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -91,8 +90,22 @@ static void socket_close(struct open_file *file)
 		free(packets_take(&socket->received));
 }
 
+static long socket_ioctl(struct open_file *file, unsigned long request, void *argument)
+{
+	struct ifreq *device = argument;
+
+	if (request == SIOCGIFNAME)
+		strcpy(device->ifr_name, "eth0");
+	else if (request == SIOCGIFFLAGS)
+		device->ifr_flags = IFF_UP | IFF_RUNNING;
+	else
+		return -ENOTTY;
+	return 0;
+}
+
 const struct file_ops socket_file_ops = {
 	.read = socket_read,
+	.ioctl = socket_ioctl,
 	.poll = socket_poll,
 	.close = socket_close,
 };
@@ -354,21 +367,4 @@ LIBC(int, getsockopt, int fd, int level, int name, void *value, socklen_t *size)
 		return 0;
 	}
 	fail("socket option %d is not simulated", name);
-}
-
-LIBC(int, ioctl, int fd, unsigned long request, ...)
-{
-	struct ifreq *device;
-	va_list args;
-
-	va_start(args, request);
-	device = va_arg(args, struct ifreq *);
-	va_end(args);
-	if (request == SIOCGIFNAME)
-		strcpy(device->ifr_name, "eth0");
-	else if (request == SIOCGIFFLAGS)
-		device->ifr_flags = IFF_UP | IFF_RUNNING;
-	else
-		return libc_result(-ENOTTY);
-	return 0;
 }

@@ -267,6 +267,7 @@ void storage_stat(const struct inode *inode, struct stat *status)
 		.st_ino = inode->number,
 		.st_mode = inode->mode,
 		.st_nlink = 1,
+		.st_rdev = inode->device.number,
 		.st_size = inode->cached.size,
 		.st_blksize = DISK_BLOCK,
 		.st_blocks = roundup(inode->cached.size, DISK_BLOCK) / 512,
@@ -278,12 +279,13 @@ void storage_stat(const struct inode *inode, struct stat *status)
 LIBC(int, fstat, int fd, struct stat *status)
 {
 	const struct disk_file *open = file_of(fd, &disk_file_ops);
+	const struct open_file *file = file_of(fd, NULL);
 
 	if (open)
 		storage_stat(open->inode, status);
-	else
-		*status = (struct stat){ .st_mode = S_IFIFO | 0600 };
-	return libc_result(file_of(fd, NULL) ? 0 : -EBADF);
+	else if (file)
+		*status = (struct stat){ .st_mode = (file->kind ?: S_IFIFO) | 0600, .st_rdev = file->number };
+	return libc_result(file ? 0 : -EBADF);
 }
 
 void storage_statfs(const struct inode *inode, struct statfs *status)

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <fcntl.h>
+#include <stdarg.h>
+#include <sys/stat.h>
+#include "device.h"
+#include "process.h"
+#include "tree.h"
+
+void device_add(struct host *host, const char *path, mode_t kind, dev_t number, device_open_t *open,
+		void *context)
+{
+	struct inode *inode;
+
+	tree_write(host, path, "");
+	inode = tree_find(host, path);
+	inode->mode = kind | 0600;
+	inode->device = (struct device_node){ number, open, context };
+}
+
+int device_open(const struct device_node *node, mode_t kind, int flags)
+{
+	struct open_file *file;
+	int error;
+
+	process_call();
+	error = node->open(node->context, flags, &file);
+	if (error)
+		return libc_result(error);
+	file->flags = flags & (O_ACCMODE | O_DIRECT);
+	file->kind = kind & S_IFMT;
+	file->number = node->number;
+	return file_install(file, flags);
+}
+
+LIBC(int, ioctl, int fd, unsigned long request, ...)
+{
+	struct open_file *file = file_of(fd, NULL);
+	void *argument;
+	va_list args;
+	long result;
+
+	if (!file || !file->ops->ioctl)
+		return libc_result(file ? -ENOTTY : -EBADF);
+	va_start(args, request);
+	argument = va_arg(args, void *);
+	va_end(args);
+	/* The driver may sleep, and another thread close the descriptor. */
+	file->opens++;
+	result = file->ops->ioctl(file, request, argument);
+	file_put(file);
+	return libc_result(result);
+}

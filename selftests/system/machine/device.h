@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef _SYSTEM_DEVICE_H
+#define _SYSTEM_DEVICE_H
+
+/* Device files. They last until their host boots again. */
+
+#include "file.h"
+
+/* Sets *@file, as from file_new(), or returns a negative errno. */
+typedef int device_open_t(void *context, int flags, struct open_file **file);
+
+struct device_node {
+	dev_t number;
+	device_open_t *open;
+	void *context;
+};
+
+/* @kind: S_IFCHR or S_IFBLK. */
+void device_add(struct host *host, const char *path, mode_t kind, dev_t number, device_open_t *open,
+		void *context);
+/* Returns the descriptor, as libc does. */
+int device_open(const struct device_node *node, mode_t kind, int flags);
+
+int __wrap_ioctl(int fd, unsigned long request, ...);
+
+#endif
