@@ -212,7 +212,7 @@ void paxos_apply_work(struct work_struct *work)
 	struct paxos_group *group = handle->group;
 	struct mem_cgroup *before = set_active_memcg(group->payer);
 	unsigned int noio = memalloc_noio_save();
-	struct told told;
+	struct told told = { 0 };
 	enum call call;
 
 	do {
