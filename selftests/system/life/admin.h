@@ -168,7 +168,14 @@ void node_enlarge_disk(const struct node *node);
 bool salvage_prepare(struct node *node);
 void salvage_provoke(struct step *step, struct node *node);
 
+/* keys.c */
+bool runbook_change_key(struct step *step);
+bool runbook_encryption(struct step *step);
+bool mistake_premature_key(struct step *step);
+
 /* runbooks.c */
+/* systemctl reload, until it succeeds. */
+void node_reload(struct step *step, struct node *node);
 void cluster_reboot_in_turn(struct step *step);
 
 #endif

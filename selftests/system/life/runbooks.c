@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The list of runbooks, and those that leave the membership as it is. */
 
-#include <sodium.h>
-#include <stdlib.h>
 #include <sys/param.h>
 #include "checks.h"
 
@@ -55,7 +53,7 @@ static bool runbook_restart(struct step *step)
 	return true;
 }
 
-static void reload(struct step *step, struct node *node)
+void node_reload(struct step *step, struct node *node)
 {
 	struct patience patience = { 0 };
 
@@ -73,7 +71,7 @@ static bool runbook_priority(struct step *step)
 	if (!node)
 		return false;
 	config_set_own(node, "Priority", priorities[pick(step, COUNT(priorities))]);
-	reload(step, node);
+	node_reload(step, node);
 	node->busy = false;
 	return true;
 }
@@ -85,7 +83,7 @@ static bool runbook_update_files(struct step *step)
 	check_data();
 	for_each_member(node) {
 		config_derive(node, node);
-		reload(step, node);
+		node_reload(step, node);
 	}
 	return true;
 }
@@ -96,65 +94,6 @@ static bool runbook_transfer(struct step *step)
 	struct node *on = node_pick(step, VOTER, NULL);
 
 	return on->host->kernel && !run(step, on, "paxosctl transfer --to %u", to->id)->status;
-}
-
-static void reload_all(struct step *step, const char *key, const char *value, const char *other)
-{
-	struct node *node;
-
-	for_each_member(node) {
-		config_set(node, key, value);
-		if (other)
-			config_set(node, "OtherKey", other);
-		reload(step, node);
-	}
-}
-
-static bool runbook_change_key(struct step *step)
-{
-	char *old = config_get(node_pick(step, VOTER, NULL), "Key"), new[32];
-	const uint64_t key[] = { pick(step, UINT64_MAX), pick(step, UINT64_MAX) };
-
-	sodium_bin2base64(new, sizeof(new), (const void *)key, sizeof(key),
-			  sodium_base64_VARIANT_ORIGINAL);
-	reload_all(step, "OtherKey", new, NULL);
-	reload_all(step, "Key", new, old);
-	reload_all(step, "OtherKey", NULL, NULL);
-	free(old);
-	return true;
-}
-
-static bool runbook_encryption(struct step *step)
-{
-	static const char *const modes[] = { "no", "yes", NULL };
-
-	reload_all(step, "Encryption", "send", NULL);
-	reload_all(step, "Encryption", modes[pick(step, COUNT(modes))], NULL);
-	return true;
-}
-
-/* A step of a rotation is skipped, and the agent is restarted. */
-static bool mistake_premature_key(struct step *step)
-{
-	struct node *node = node_take(step);
-	char *old;
-
-	if (!node)
-		return false;
-	old = config_get(node, "Key");
-	config_set(node, "Key", "cHJlbWF0dXJlIGtleSAwMQ==");
-	config_set(node, "OtherKey", pick(step, 2) ? old : NULL);
-	service_stop(node);
-	service_start(node);
-	task_sleep(pick_time(step, 20 * SECOND));
-	/* No power cut: after a reboot, the file counts. */
-	insist(NULL, node, "paxosctl kv put premature key");
-	config_set(node, "Key", old);
-	config_set(node, "OtherKey", NULL);
-	reload(step, node);
-	node->busy = false;
-	free(old);
-	return true;
 }
 
 static bool runbook_new_address(struct step *step)
@@ -171,7 +110,7 @@ static bool runbook_new_address(struct step *step)
 	narrate("host%u gets the address %s", NUMBER(node), node_address(node));
 	config_derive(node, node);
 	insist(step, node, "paxosctl member move %u %s", node->id, address);
-	reload(step, node);
+	node_reload(step, node);
 	node->busy = false;
 	return true;
 }
@@ -210,7 +149,7 @@ const struct action runbooks[] = {
 	{ "runbook: recover", SOLE, 1, runbook_recover },
 	{ "runbook: change the key", SOLE, 1, runbook_change_key },
 	{ "runbook: change the encryption", SOLE, 1, runbook_encryption },
-	{ "mistake: a premature key", QUIET, 1, mistake_premature_key },
+	{ "mistake: a premature key", SOLE, 1, mistake_premature_key },
 	{ "runbook: change a priority", OPERATION, 2, runbook_priority },
 	{ "runbook: update the files", QUIET, 1, runbook_update_files },
 	{ "runbook: transfer the lead", OPERATION, 2, runbook_transfer },
