@@ -17,7 +17,7 @@ SYSTEM_LIFE := $(filter-out $(SYSTEM_CLIENT), \
 	$(call system_objects,$(wildcard $(SYSTEM)/life/*.c) $(LINEAR_SOURCES)))
 SYSTEM_SCENARIOS := $(call system_objects,$(wildcard $(SYSTEM)/scenario/*.c))
 # The modules of kmod/ that modprobe loads. Each has a header in kernel/, and a line in kernel/boot.c.
-SYSTEM_LOADABLE :=
+SYSTEM_LOADABLE := address
 SYSTEM_MODULES := $(filter-out $(KV_SOURCES),$(wildcard $(addsuffix /*.c,kmod \
 	$(addprefix kmod/,base group consumer net netlink kv kv/* $(SYSTEM_LOADABLE)))))
 SYSTEM_KERNEL := $(call system_objects,$(SYSTEM_MODULES) $(wildcard $(SYSTEM)/kernel/*.c))

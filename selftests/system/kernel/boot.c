@@ -3,6 +3,7 @@
 
 int paxos_module_init(void);
 int paxos_kv_module_init(void);
+int address_module_init(void);
 
 bool kernel_lacks_cipher;
 struct new_utsname kernel_name;
@@ -14,6 +15,7 @@ static struct module {
 } modules[] = {
 	{ "paxos", NULL, paxos_module_init },
 	{ "paxos_kv", NULL, paxos_kv_module_init },
+	{ "paxos_address", "paxos_kv", address_module_init },
 };
 
 static void module_load(struct module *module)
@@ -51,6 +53,7 @@ static void kernel_boot(void)
 {
 	kernel_lacks_cipher = this_host->lacks_cipher;
 	snprintf(kernel_name.nodename, sizeof(kernel_name.nodename), "host%u", this_host->number);
+	address_changed(this_host->address);
 	system_dfl_wq = workqueue_new(0);
 	module_load(modules);
 }
@@ -59,5 +62,7 @@ const struct kernel kernel = {
 	.boot = kernel_boot,
 	.modprobe = kernel_modprobe,
 	.netlink_socket = netlink_socket,
-	.routes_flush = routes_flush,
+	.address_changed = address_changed,
+	.frame_send = frame_send,
+	.frame_receive = frame_receive,
 };

@@ -4,7 +4,8 @@ struct user_namespace init_user_ns;
 const struct cred init_cred = { .user_ns = &init_user_ns, .group_info = &(struct group_info){} };
 struct net init_net = { .user_ns = &init_user_ns };
 struct net_device eth0 = { .name = "eth0", .ifindex = NETWORK_IFINDEX, .flags = IFF_UP };
-struct in_device eth0_addresses;
+static struct in_ifaddr own = { .ifa_dev = &eth0_addresses, .ifa_prefixlen = NETWORK_PREFIX };
+struct in_device eth0_addresses = { &eth0, &own };
 
 static struct rtable *route;
 
@@ -19,8 +20,9 @@ int register_pernet_subsys(struct pernet_operations *operations)
 	return operations->init ? operations->init(&init_net) : 0;
 }
 
-void routes_flush(void)
+void address_changed(uint32_t address)
 {
+	own.ifa_local = address;
 	if (route)
 		route->dst.obsolete = true;
 	route = NULL;
@@ -29,7 +31,6 @@ void routes_flush(void)
 struct rtable *ip_route_output_flow(struct net *net, struct flowi4 *flow, const struct sock *sk)
 {
 	flow->saddr = flow->saddr ?: this_host->address;
-	eth0_addresses.address.ifa_local = this_host->address;
 	if (!network_is_local(flow->saddr))
 		return ERR_PTR(-ENETUNREACH);
 	if (!route) {

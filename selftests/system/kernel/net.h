@@ -154,10 +154,18 @@ struct net_device {
 	} adj_list;
 };
 
+struct in_ifaddr {
+	struct in_ifaddr *ifa_next;
+	struct in_device *ifa_dev;
+	__be32 ifa_local;
+	u8 ifa_prefixlen;
+	u32 ifa_flags;
+};
+
+/* The first address is the host's own. */
 struct in_device {
-	struct in_ifaddr {
-		__be32 ifa_local;
-	} address;
+	struct net_device *dev;
+	struct in_ifaddr *ifa_list;
 };
 
 /* It is valid while no address changes, and is never freed. */
@@ -181,8 +189,11 @@ extern struct net_device eth0;
 extern struct in_device eth0_addresses;
 
 struct rtable *ip_route_output_flow(struct net *net, struct flowi4 *flow, const struct sock *sk);
-void routes_flush(void);
+void address_changed(uint32_t address);
 int ip_local_out(struct net *net, struct sock *sk, struct sk_buff *skb);
+/* netfilter.c: see struct kernel. */
+bool frame_send(const struct frame *frame);
+void frame_receive(const struct frame *frame);
 
 #define inet_addr_type_dev_table(net, dev, at)	(network_is_local(at) ? RTN_LOCAL : RTN_UNICAST)
 #define dev_get_by_index_rcu(net, index)	((index) == eth0.ifindex ? &eth0 : NULL)
@@ -194,7 +205,7 @@ int ip_local_out(struct net *net, struct sock *sk, struct sk_buff *skb);
 #define __ip_dev_find(net, address, hold)	(network_is_local(address) ? &eth0 : NULL)
 #define dev_get_by_name_rcu(net, name_)		(strcmp(name_, eth0.name) ? NULL : &eth0)
 #define __in_dev_get_rcu(dev)			(&eth0_addresses)
-#define in_dev_for_each_ifa_rcu(ifa, in_dev)	for (ifa = &(in_dev)->address; ifa; ifa = NULL)
+#define in_dev_for_each_ifa_rcu(ifa, in_dev)	for (ifa = (in_dev)->ifa_list; ifa; ifa = ifa->ifa_next)
 #define netif_running(dev)			true
 #define ip_route_output_key(net, flow)		ip_route_output_flow(net, flow, NULL)
 #define ip_rt_put(route)			((void)0)
@@ -218,7 +229,7 @@ int ip_local_out(struct net *net, struct sock *sk, struct sk_buff *skb);
 #define IPV6_ADDR_MAPPED	0x1000
 
 struct ipv6hdr {
-	u8 start[8];
+	u8 start[6], nexthdr, hop_limit;
 	struct in6_addr saddr, daddr;
 };
 

@@ -14,6 +14,7 @@
 struct netlink_sock {
 	struct sock sk;
 	struct list_head node;
+	int protocol;
 	u32 portid;
 	u64 groups;
 	bool congested, capped, extended, dumping;
@@ -249,7 +250,7 @@ static ssize_t netlink_send(struct socket_file *endpoint, const struct msghdr *m
 	for (left = size; nlmsg_ok(header, left); header = nlmsg_next(header, &left)) {
 		extack = (struct netlink_ext_ack){};
 		__skb_pull(skb, (u8 *)header - skb->data);
-		error = genl_receive(skb, header, &extack);
+		error = (socket->protocol == NETLINK_ROUTE ? rtnl_receive : genl_receive)(skb, header, &extack);
 		if (error != -EINTR && (error || header->nlmsg_flags & NLM_F_ACK))
 			netlink_ack(socket, header, error, &extack);
 	}
@@ -310,7 +311,7 @@ static short netlink_poll(struct socket_file *endpoint)
 static void netlink_close(struct socket_file *endpoint)
 {
 	struct netlink_sock *socket = (void *)endpoint;
-	struct netlink_notify notice = { &init_net, socket->portid, NETLINK_GENERIC };
+	struct netlink_notify notice = { &init_net, socket->portid, socket->protocol };
 	struct notifier_block *block;
 
 	list_del(&socket->node);
@@ -323,7 +324,7 @@ static void netlink_close(struct socket_file *endpoint)
 		kfree_skb(__skb_dequeue(&socket->queue));
 }
 
-struct socket_file *netlink_socket(void)
+struct socket_file *netlink_socket(int protocol)
 {
 	static const struct socket_ops ops = {
 		.bind = netlink_bind,
@@ -336,6 +337,7 @@ struct socket_file *netlink_socket(void)
 	static struct file opened = { .f_cred = &init_cred };
 	struct netlink_sock *socket = socket_new(&ops, SOCK_RAW, sizeof(*socket));
 
+	socket->protocol = protocol;
 	socket->sk.endpoint.local_size = sizeof(struct sockaddr_nl);
 	socket->sk.sk_socket = &socket->sk.socket;
 	socket->sk.socket = (struct socket){ &socket->sk, &opened };

@@ -184,7 +184,7 @@ struct netlink_callback {
 #define netlink_ns_capable(skb, ns, what)	netlink_capable(skb, what)
 #define netlink_unregister_notifier(block)	((void)(block))
 
-struct socket_file *netlink_socket(void);
+struct socket_file *netlink_socket(int protocol);
 int netlink_register_notifier(struct notifier_block *block);
 int netlink_unicast(struct sk_buff *skb, u32 portid);
 int netlink_broadcast(struct sk_buff *skb, unsigned int group);
@@ -235,6 +235,8 @@ int genl_receive(struct sk_buff *skb, const struct nlmsghdr *header, struct netl
 void *genlmsg_put(struct sk_buff *skb, u32 portid, u32 seq, const struct genl_family *family,
 		  int flags, u8 command);
 void genl_dump_check_consistent(struct netlink_callback *cb, void *payload);
+/* interface.c */
+int rtnl_receive(struct sk_buff *skb, const struct nlmsghdr *header, struct netlink_ext_ack *extack);
 /* boot.c */
 void request_family(const char *name);
 

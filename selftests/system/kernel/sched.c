@@ -30,7 +30,7 @@ void msleep(unsigned int ms)
 
 bool fatal_signal_pending(const void *task)
 {
-	return this_process && this_process->dying;
+	return this_process ? this_process->dying : kthread_is_killed();
 }
 
 bool kernel_wait(struct waiters *waiters, u64 deadline, bool killable)

@@ -43,6 +43,8 @@ void might_sleep(void);
 void cond_resched(void);
 void msleep(unsigned int ms);
 bool fatal_signal_pending(const void *task);
+/* kthread.c: is this task a thread that has got SIGKILL? */
+bool kthread_is_killed(void);
 
 #define current NULL
 #define TASK_COMM_LEN 16

@@ -19,7 +19,7 @@ struct sk_buff {
 	struct sk_buff *next, *prev;
 	struct sock *sk;
 	char cb[48] __aligned(8);
-	unsigned int len, data_len, truesize, tail, end, priority, users;
+	unsigned int len, data_len, truesize, tail, end, priority, users, skb_iif;
 	u8 ip_summed, csum_valid, csum_level;
 	u8 *head, *data, *network_header, *paged;
 };

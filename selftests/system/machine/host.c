@@ -119,7 +119,7 @@ void host_set_address(struct host *host, uint32_t address)
 {
 	host->address = address;
 	if (host->kernel)
-		host->kernel->routes_flush();
+		host->kernel->address_changed(address);
 }
 
 void host_module_loaded(const char *name)

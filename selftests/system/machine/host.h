@@ -7,14 +7,18 @@
 #define HOSTS_MAX	7
 #define HOST_RAM	(4ULL << 30)
 
+struct frame;
+
 /* What kernel.so exports, as "kernel". */
 struct kernel {
 	void (*boot)(void);
 	/* @name has _ for -. Returns 0, or -ENOENT. It may sleep. */
 	int (*modprobe)(const char *name);
-	struct socket_file *(*netlink_socket)(void);
-	/* An address has changed. */
-	void (*routes_flush)(void);
+	struct socket_file *(*netlink_socket)(int protocol);
+	void (*address_changed)(uint32_t address);
+	/* Returns false if the interface lacks the frame's source, or a filter drops it. */
+	bool (*frame_send)(const struct frame *frame);
+	void (*frame_receive)(const struct frame *frame);
 };
 
 /**

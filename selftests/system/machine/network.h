@@ -12,6 +12,7 @@
 
 #define NETWORK_MTU	1500
 #define NETWORK_IFINDEX	2
+#define NETWORK_PREFIX	16
 #define KERNEL_PORT	7400
 
 /* What a firewall or a bad cable can lose on its own. */
@@ -22,10 +23,22 @@ enum traffic {
 	TRAFFIC_ALL = 7,
 };
 
+/* The traffic of floating addresses, which uses no socket. For ARP, @from is the sender's address. */
+struct frame {
+	enum { FRAME_ARP_REQUEST, FRAME_ARP_REPLY, FRAME_DATAGRAM, FRAME_PING, FRAME_PONG } kind;
+	uint32_t from, to;
+};
+
+static inline bool frame_is_arp(const struct frame *frame)
+{
+	return frame->kind <= FRAME_ARP_REPLY;
+}
+
 /*
  * By the numbers of sender and receiver: @blocked is an enum traffic. @loss, in percent, and the
  * additional delay @detour apply to datagrams. Of several hosts with one address, a sender reaches
  * the one that it is not cut off from and that has the highest @precedence, as if by ARP.
+ * @tap gets each frame that this_host sends.
  */
 extern struct network {
 	uint64_t delay, jitter;
@@ -34,6 +47,7 @@ extern struct network {
 	uint8_t loss[HOSTS_MAX + 1][HOSTS_MAX + 1];
 	uint64_t detour[HOSTS_MAX + 1][HOSTS_MAX + 1];
 	unsigned int precedence[HOSTS_MAX + 1];
+	void (*tap)(const struct frame *frame);
 } network;
 
 /* The running host to which @from can send @traffic for @address, or NULL. */

@@ -194,8 +194,8 @@ LIBC(int, socket, int family, int type, int protocol)
 {
 	const int kind = type & ~(SOCK_CLOEXEC | SOCK_NONBLOCK);
 
-	if (family == AF_NETLINK && protocol == NETLINK_GENERIC)
-		return file_install(&this_host->kernel->netlink_socket()->file, type);
+	if (family == AF_NETLINK && (protocol == NETLINK_GENERIC || protocol == NETLINK_ROUTE))
+		return file_install(&this_host->kernel->netlink_socket(protocol)->file, type);
 	if (family != AF_INET && family != AF_UNIX)
 		return libc_result(-EAFNOSUPPORT);
 	return file_install(kind == SOCK_DGRAM ? datagram_socket(sizeof(struct socket_file)) :
