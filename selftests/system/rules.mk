@@ -36,7 +36,7 @@ $(call system_objects,agent/snapshot/configuration agent/paxosd/offline/first_en
 $(SYSTEM_B)/kmod/%.o: BASE_CFLAGS = $(CORE_CFLAGS)
 $(SYSTEM_MACHINE) $(SYSTEM_LIFE) $(SYSTEM_SCENARIOS) $(call system_objects,$(SYSTEM)/life/client): \
 	MORE_CFLAGS = $(SYSTEM_CFLAGS)
-$(call system_objects,$(SYSTEM)/machine/fiber $(SYSTEM)/machine/image): \
+$(call system_objects,$(addprefix $(SYSTEM)/machine/,fiber image memory)): \
 	SYSTEM_FLAGS += -fno-sanitize=all -O2
 
 # kernel/netlink.h and what it includes are all of the kernel's headers. Those that the
@@ -89,7 +89,7 @@ $(SYSTEM_B)/system $(SYSTEM_B)/scenarios: $(SYSTEM_MACHINE) | $(SYSTEM_IMAGES)
 	$(call link,$(SYSTEM_SANITIZE) -rdynamic -ldl -ljansson -lsodium)
 
 # The same lives with the real kernel: see guest/guest.h.
-SYSTEM_GUEST := $(call fast,$(SYSTEM)/machine/schedule $(SYSTEM)/machine/fiber \
+SYSTEM_GUEST := $(call fast,$(addprefix $(SYSTEM)/machine/,schedule fiber clock) \
 	$(filter-out %/damage.c,$(wildcard $(SYSTEM)/life/*.c $(SYSTEM)/guest/*.c)))
 $(SYSTEM_GUEST): MORE_CFLAGS = $(SYSTEM_CFLAGS) -fcf-protection=none
 $(call fast,$(SYSTEM)/life/client): MORE_CFLAGS += -Dmain=client_main -Wno-missing-prototypes

@@ -80,9 +80,9 @@ WRAP(void, ledger_compare, uint64_t since, const uint64_t *keys, size_t n)
 	request(COMPARE, since, n, 0, 0);
 }
 
-WRAP(void, lock_held, uint64_t token, uint64_t until)
+WRAP(void, lock_held, uint64_t token, uint64_t when, uint64_t remaining)
 {
-	request(HELD, token, until, 0, 0);
+	request(HELD, token, when, remaining, 0);
 }
 
 WRAP(void, lock_releasing, void)
@@ -99,7 +99,7 @@ static void record_call(struct message *m)
 	case WRITE: m->a = __real_ledger_write(); break;
 	case WRITTEN: __real_ledger_written(m->a, m->b, m->c); break;
 	case COMPARE: __real_ledger_compare(m->a, m->keys, m->b); break;
-	case HELD: __real_lock_held(m->a, m->b); break;
+	case HELD: __real_lock_held(m->a, m->b, m->c); break;
 	case RELEASING: __real_lock_releasing(); break;
 	}
 }

@@ -36,7 +36,7 @@ bool fatal_signal_pending(const void *task)
 bool kernel_wait(struct waiters *waiters, u64 deadline, bool killable)
 {
 	sleep_check();
-	if (world_now >= deadline || (killable && fatal_signal_pending(current)))
+	if (deadline_passed(deadline) || (killable && fatal_signal_pending(current)))
 		return false;
 	if (waiters)
 		task_watch(waiters);
@@ -51,7 +51,9 @@ u64 timeout_deadline(long timeout)
 
 static long timeout_left(u64 deadline)
 {
-	return deadline > world_now ? (deadline - world_now - 1) / JIFFY + 1 : 0;
+	const u64 left = deadline_left(deadline);
+
+	return left ? (left - 1) / JIFFY + 1 : 0;
 }
 
 long timeout_result(bool succeeded, u64 deadline, bool killable)

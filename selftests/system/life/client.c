@@ -14,6 +14,7 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <time.h>
 #include "history.h"
 #include "lib/paxosclient.h"
 #include "life.h"
@@ -23,7 +24,6 @@
 #define VALUE_MAX	30000
 #define BURST_MAX	300
 #define PROPOSALS_MAX	64
-#define LOCK_TTL	3000
 #define ERA_SLOTS	1000000	/* a restore or a recovery skips more */
 
 static struct paxos_client *client;
@@ -268,17 +268,30 @@ static void flood(unsigned int count, unsigned int size)
 	}
 }
 
+/* By this host's clock, so that the work goes on after a pause. */
+static uint64_t own_time(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec * SECOND + now.tv_nsec;
+}
+
 static void hold(struct paxos_lock *lock)
 {
-	const uint64_t end = machine_now() + draw(6 * SECOND);
+	const uint64_t end = own_time() + draw(6 * SECOND);
 	uint64_t now, remaining;
 
-	while ((now = machine_now()) < end && (remaining = paxos_lock_remaining(lock))) {
-		lock_held(paxos_lock_token(lock), now + remaining * MILLISECOND);
+	while (own_time() < end) {
+		now = machine_now();
+		remaining = paxos_lock_remaining(lock);
+		if (!remaining) {
+			reached("a lock is lost");
+			return;
+		}
+		lock_held(paxos_lock_token(lock), now, remaining * MILLISECOND);
 		paxos_client_dispatch(client, 500);
 	}
-	if (now < end)
-		reached("a lock is lost");
 }
 
 static void use_lock(void)

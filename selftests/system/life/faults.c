@@ -121,17 +121,47 @@ static bool fault_stop(struct step *step)
 	return true;
 }
 
-static bool fault_pause(struct step *step)
+static bool pause_host(struct step *step, bool frozen)
 {
 	const uint64_t duration = pick_duration(step);
 	struct node *node = victim(step);
 
 	if (!node || node->host->paused_until > world_now)
 		return false;
-	narrate("host%u is paused for %.3f s", NUMBER(node), seconds(duration));
+	narrate("host%u is paused for %.3f s, and its clocks %s", NUMBER(node), seconds(duration),
+		frozen ? "stand still" : "run on");
 	hold(node, duration);
-	node->host->paused_until = world_now + duration;
+	if (frozen)
+		clock_freeze(node->host, duration);
+	else
+		node->host->paused_until = world_now + duration;
 	task_sleep(duration);
+	return true;
+}
+
+static bool fault_pause(struct step *step)
+{
+	return pause_host(step, false);
+}
+
+static bool fault_frozen_pause(struct step *step)
+{
+	return pause_host(step, true);
+}
+
+/* It lasts until the next such fault, and is no excuse for anything. */
+static bool fault_drift(struct step *step)
+{
+	const struct node *node;
+	int ppm;
+
+	for_each_node(node) {
+		ppm = pick(step, 3) ? SLEW_MAX : pick(step, SLEW_MAX);
+		ppm *= pick(step, 2) ? 1 : -1;
+		clock_slew(node->host, ppm);
+		if (node->role != SPARE)
+			narrate("NTP slews the clock of host%u by %+.1f %% from now on", NUMBER(node), ppm / 1e4);
+	}
 	return true;
 }
 
@@ -413,6 +443,9 @@ const struct action faults[] = {
 	{ "fault: the agent is killed", FAULT, 2, fault_kill },
 	{ "fault: the agent is stopped", FAULT, 1, fault_stop },
 	{ "fault: a pause", FAULT, 2, fault_pause, .simulated = true },
+	{ "fault: a pause with frozen clocks", FAULT, 2, fault_frozen_pause, .simulated = true,
+	  .freezes = true },
+	{ "fault: the clocks drift", FAULT, 1, fault_drift, .simulated = true },
 	{ "fault: a clock jumps", FAULT, 1, fault_clock, .simulated = true },
 	{ "fault: a partition", FAULT, 6, fault_partition },
 	{ "fault: one link is lost", QUIET, 3, fault_link },

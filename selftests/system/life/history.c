@@ -154,10 +154,21 @@ void ledger_compare(uint64_t since, const uint64_t *keys, size_t n)
 	free(present);
 }
 
-void lock_held(uint64_t token, uint64_t until)
+/*
+ * A promise lasts four fifths of the TTL from the renewal, by the holder's clock. It is void only
+ * for the time that this clock has stood still since then: see "lock" in paxosctl(8).
+ */
+void lock_held(uint64_t token, uint64_t when, uint64_t remaining)
 {
-	if (until <= world_now)
+	const uint64_t lost = clock_lost(this_host, (LOCK_TTL * 4 / 5 + 1) * MILLISECOND - remaining);
+	uint64_t until = when + clock_when(this_host, host_timeout(remaining)) - world_now;
+
+	if (until <= world_now + lost) {
+		if (lost && token < holder.token)
+			reached("a paused host believes in a lock that has passed on");
 		return;
+	}
+	until -= lost;
 	if (holder.process != this_process || holder.token != token) {
 		if (holder.until > world_now)
 			fail("the lock has two holders: host%u, and host%u for %.3f s more",

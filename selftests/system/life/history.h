@@ -7,7 +7,8 @@
 #include "cluster/linearizability/history.h"
 #include "machine/host.h"
 
-#define REGISTERS 3
+#define REGISTERS	3
+#define LOCK_TTL	3000
 
 extern unsigned int history_era;
 /* When the lasting client of each host was last served, and when the lock was last held. */
@@ -29,8 +30,11 @@ void ledger_written(uint64_t key, int error, uint64_t revision);
 /* A linearizable list of it, which began at @since, has exactly these @keys. */
 void ledger_compare(uint64_t since, const uint64_t *keys, size_t n);
 
-/* This process holds the lock, and is promised it @until then; or is about to release it. */
-void lock_held(uint64_t token, uint64_t until);
+/*
+ * This process holds the lock, and was told at @when that it has @remaining more by its host's
+ * clock; or it is about to release the lock.
+ */
+void lock_held(uint64_t token, uint64_t when, uint64_t remaining);
 void lock_releasing(void);
 
 /* The registers must be linearizable. */

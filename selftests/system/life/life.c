@@ -158,6 +158,11 @@ static void step_run(void *context)
 	waiters_wake(&step_ends);
 }
 
+static bool is_possible(const struct action *action)
+{
+	return (machine_is_simulated || !action->simulated) && !(action->freezes && settings.never_paused);
+}
+
 static void life_main(void *context)
 {
 	struct step *step;
@@ -166,7 +171,7 @@ static void life_main(void *context)
 	admin_begin();
 	cluster_found(&founding);
 	for (step = plan; step < plan + STEPS_MAX; step++) {
-		if (!(chosen >> (step - plan) & 1) || (step->action->simulated && !machine_is_simulated))
+		if (!(chosen >> (step - plan) & 1) || !is_possible(step->action))
 			continue;
 		await_turn(step->action->company);
 		running[step->action->company]++;

@@ -20,13 +20,16 @@ enum company {
 
 struct step;
 
-/* @run returns false if the cluster is in no state for it. A guest skips it if @simulated. */
+/*
+ * @run returns false if the cluster is in no state for it. A guest skips it if @simulated.
+ * If it @freezes a host's clocks, a life with settings.never_paused skips it.
+ */
 struct action {
 	const char *name;
 	enum company company;
 	unsigned int weight;
 	bool (*run)(struct step *step);
-	bool simulated;
+	bool simulated, freezes;
 };
 
 /* Both end with an empty one. */
@@ -49,13 +52,14 @@ struct step {
  * So many large keys of @ballast make snapshots take their time. With @one_file, hosts have no
  * Self. @manual turns AutoReplace off.
  * With @default_encryption, the files have no Encryption line.
+ * With @never_paused, the hosts keep the promise of NeverPaused.
  */
 extern struct settings {
 	unsigned int founders, newcomers;
 	const char *sizes;
 	uint64_t capacity, think;
 	unsigned int value_size, ballast;
-	bool one_file, manual, default_encryption;
+	bool one_file, manual, default_encryption, never_paused;
 } settings;
 
 static inline uint64_t pick(struct step *step, uint64_t bound)

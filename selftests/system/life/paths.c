@@ -19,6 +19,7 @@ static const struct path {
 	{ "a lock passes to another host" },
 	{ "an item is delivered again" },
 	{ "a lock is lost" },
+	{ "a paused host believes in a lock that has passed on" },
 	{ "every host commits despite a lost link" },
 	{ "the administrator follows the advice to rejoin" },
 	{ "the administrator makes room for a repair" },

@@ -13,7 +13,8 @@
 
 LIBC(int, clock_gettime, clockid_t clock, struct timespec *time)
 {
-	const uint64_t now = clock == CLOCK_REALTIME ? host_wall_clock() : host_monotonic();
+	const uint64_t now = clock == CLOCK_REALTIME ? host_wall_clock() :
+			     clock == CLOCK_MONOTONIC_RAW ? clock_raw(this_host) : host_monotonic();
 
 	*time = (struct timespec){ now / SECOND, now % SECOND };
 	return 0;
@@ -30,7 +31,10 @@ LIBC(time_t, time, time_t *time)
 
 LIBC(int, nanosleep, const struct timespec *duration, struct timespec *left)
 {
-	process_sleep(nanoseconds(duration));
+	const uint64_t deadline = host_timeout(nanoseconds(duration));
+
+	while (!deadline_passed(deadline))
+		process_block(deadline);
 	return 0;
 }
 
@@ -50,11 +54,11 @@ static int poll_once(struct pollfd *events, nfds_t n, bool watch)
 
 static int poll_for(struct pollfd *events, nfds_t n, uint64_t duration)
 {
-	const uint64_t deadline = duration == FOREVER ? FOREVER : world_now + duration;
+	const uint64_t deadline = host_timeout(duration);
 	int ready;
 
 	process_call();
-	while (!(ready = poll_once(events, n, false)) && world_now < deadline) {
+	while (!(ready = poll_once(events, n, false)) && !deadline_passed(deadline)) {
 		poll_once(events, n, true);
 		process_block(deadline);
 	}
@@ -241,7 +245,7 @@ static void timer_expires(struct alarm *alarm)
 
 	timer->count++;
 	if (timer->period)
-		alarm_set(alarm, world_now + timer->period);
+		alarm_set(alarm, host_timeout(timer->period));
 	waiters_wake(&timer->file.waiters);
 }
 
@@ -265,6 +269,6 @@ LIBC(int, timerfd_settime, int fd, int flags, const struct itimerspec *new, stru
 	timer->alarm = (struct alarm){ .ring = timer_expires, .host = this_host };
 	if (time)
 		alarm_set(&timer->alarm,
-			  flags & TFD_TIMER_ABSTIME ? host_deadline(time) : world_now + time);
+			  flags & TFD_TIMER_ABSTIME ? host_deadline(time) : host_timeout(time));
 	return 0;
 }

@@ -67,7 +67,7 @@ short file_poll(struct open_file *file, bool watch)
 
 bool file_await(struct open_file *file, uint64_t deadline)
 {
-	if (file->flags & O_NONBLOCK || world_now >= deadline)
+	if (file->flags & O_NONBLOCK || deadline_passed(deadline))
 		return false;
 	file_poll(file, true);
 	process_block(deadline);

@@ -8,7 +8,6 @@
 #include "tree.h"
 
 #define BOOT_TAKES	(3 * SECOND)
-#define EPOCH		(1800000000 * SECOND)
 
 struct host hosts[HOSTS_MAX + 1];
 const bool machine_is_simulated = true;
@@ -50,7 +49,7 @@ void host_boot(struct host *host)
 	char id[40];
 
 	host->boots++;
-	host->booted = world_now;
+	clock_start(host, BOOT_TAKES);
 	host->last_pid = 100;
 	tree_remove(host, "/dev");
 	tree_remove(host, "/proc");
@@ -135,23 +134,4 @@ uint64_t host_latency(const struct host *host)
 	if (!host)
 		return 0;
 	return MICROSECOND + draw(one_in(host->stall_one_in) ? 20 * MILLISECOND : host->jitter + 1);
-}
-
-uint64_t host_monotonic(void)
-{
-	return world_now - this_host->booted + BOOT_TAKES;
-}
-
-uint64_t host_wall_clock(void)
-{
-	return EPOCH + world_now + this_host->clock_offset;
-}
-
-uint64_t host_deadline(uint64_t time)
-{
-	const uint64_t now = host_monotonic();
-
-	if (time >= INT64_MAX)
-		return FOREVER;
-	return time > now ? world_now + (time - now) : world_now;
 }

@@ -2,7 +2,7 @@
 #ifndef _SYSTEM_HOST_H
 #define _SYSTEM_HOST_H
 
-#include "schedule.h"
+#include "clock.h"
 
 #define HOSTS_MAX	7
 #define HOST_RAM	(4ULL << 30)
@@ -27,7 +27,6 @@ struct kernel {
  * @address: IPv4, in network order
  * @product: the firmware's id of this machine
  * @boots: how often it has started
- * @booted: when, as world_now
  * @clock_offset: of its wall clock
  * @jitter: the longest usual delay before a task runs
  * @stall_one_in: how often that takes up to 20 ms instead; 0: never
@@ -45,7 +44,7 @@ struct host {
 	uint32_t address;
 	uint64_t product;
 	unsigned int boots;
-	uint64_t booted;
+	struct clock clock;
 	int64_t clock_offset;
 	uint64_t jitter;
 	unsigned int stall_one_in, allocation_one_in;
@@ -89,10 +88,5 @@ void host_set_address(struct host *host, uint32_t address);
 void host_module_loaded(const char *name);
 /* How long a task that is woken takes to run. */
 uint64_t host_latency(const struct host *host);
-
-/* The clocks of this_host, and the world's time at which its monotonic one shows @time. */
-uint64_t host_monotonic(void);
-uint64_t host_wall_clock(void);
-uint64_t host_deadline(uint64_t time);
 
 #endif

@@ -80,14 +80,22 @@ static void heap_settle(size_t at, struct due due)
 	heap_put(at, due);
 }
 
-void alarm_set(struct alarm *alarm, uint64_t when)
+static uint64_t alarm_schedule(struct alarm *alarm)
+{
+	const uint64_t when = clock_when(alarm->host, alarm->deadline);
+
+	alarm->when = when > world_now ? when : world_now;
+	return alarm->when;
+}
+
+void alarm_set(struct alarm *alarm, uint64_t deadline)
 {
 	if (n_due + 2 > heap_room) {
 		heap_room = 2 * n_due + 256;
 		heap = reallocarray(heap, heap_room, sizeof(*heap));
 	}
-	alarm->when = when > world_now ? when : world_now;
-	heap_settle(alarm->position ?: ++n_due, (struct due){ alarm->when, ++last_order, alarm });
+	alarm->deadline = deadline;
+	heap_settle(alarm->position ?: ++n_due, (struct due){ alarm_schedule(alarm), ++last_order, alarm });
 }
 
 bool alarm_cancel(struct alarm *alarm)
@@ -113,6 +121,17 @@ void alarms_drop(const struct host *host)
 			heap[i].alarm->position = 0;
 		else
 			heap_settle(++n_due, heap[i]);
+}
+
+void alarms_retime(const struct host *host)
+{
+	const size_t n = n_due;
+
+	for (n_due = 0; n_due < n;) {
+		if (heap[++n_due].alarm->host == host)
+			heap[n_due].when = alarm_schedule(heap[n_due].alarm);
+		heap_settle(n_due, heap[n_due]);
+	}
 }
 
 uint64_t alarms_run(const bool *done)

@@ -34,12 +34,15 @@ struct alarm {
 	void (*ring)(struct alarm *alarm);
 	struct host *host;
 	size_t position;	/* in the heap; 0: not set */
-	uint64_t when;
+	uint64_t deadline;	/* see clock.h */
+	uint64_t when;		/* the same as world_now */
 };
 
-void alarm_set(struct alarm *alarm, uint64_t when);
+void alarm_set(struct alarm *alarm, uint64_t deadline);
 bool alarm_cancel(struct alarm *alarm);
 void alarms_drop(const struct host *host);
+/* The clocks of @host have changed. */
+void alarms_retime(const struct host *host);
 /* Ring alarms until *@done. Returns a hash of all that rang, and when. */
 uint64_t alarms_run(const bool *done);
 

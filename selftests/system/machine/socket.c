@@ -215,7 +215,7 @@ static uint64_t socket_deadline(int fd, bool sending, int flags)
 
 	if (!socket || flags & MSG_DONTWAIT)
 		return 0;
-	return socket->patience[sending] ? world_now + socket->patience[sending] : FOREVER;
+	return socket->patience[sending] ? host_timeout(socket->patience[sending]) : FOREVER;
 }
 
 LIBC(int, connect, int fd, const struct sockaddr *address, socklen_t size)
@@ -229,7 +229,8 @@ LIBC(int, connect, int fd, const struct sockaddr *address, socklen_t size)
 		socket = file_of(fd, &socket_file_ops);
 		error = socket ? socket->ops->connect(socket, address, size) : -EBADF;
 		/* The listener has too many waiting. */
-		if (error != -EAGAIN || !file_await(&socket->file, MIN(deadline, world_now + MILLISECOND)))
+		if (error != -EAGAIN || deadline_passed(deadline) ||
+		    !file_await(&socket->file, host_timeout(MILLISECOND)))
 			return libc_result(error);
 	}
 }

@@ -134,7 +134,7 @@ LIBC(int, pthread_cond_timedwait, pthread_cond_t *condition, pthread_mutex_t *mu
 	__wrap_pthread_mutex_unlock(mutex);
 	task_watch(&((struct gate *)condition)->waiters);
 	process_block(deadline);
-	late = world_now >= deadline;
+	late = deadline_passed(deadline);
 	__wrap_pthread_mutex_lock(mutex);
 	return late ? ETIMEDOUT : 0;
 }
