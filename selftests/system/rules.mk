@@ -14,7 +14,7 @@ SYSTEM_LIB := $(LIB_SOURCES) agent/lib/module_missing
 SYSTEM_MACHINE := $(call system_objects,$(wildcard $(SYSTEM)/machine/*.c))
 SYSTEM_CLIENT := $(call system_objects,$(SYSTEM)/life/client $(SYSTEM_LIB))
 SYSTEM_LIFE := $(filter-out $(SYSTEM_CLIENT), \
-	$(call system_objects,$(wildcard $(SYSTEM)/life/*.c) $(LINEAR_SOURCES)))
+	$(call system_objects,$(wildcard $(SYSTEM)/life/*.c $(SYSTEM)/holder/*.c) $(LINEAR_SOURCES)))
 SYSTEM_SCENARIOS := $(call system_objects,$(wildcard $(SYSTEM)/scenario/*.c))
 # The modules of kmod/ that modprobe loads. Each has a header in kernel/, and a line in kernel/boot.c.
 SYSTEM_LOADABLE := address

@@ -22,6 +22,7 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @wounded: it may lack what it has voted for, or be unable to vote until the others help
  * @off: it is not switched on again when it has no power
  * @enabled: paxosd@one starts at boot
+ * @installed: it has the files and units of the holders
  * @active: systemd keeps paxosd@one running
  * @refused: that has exited with 3, and @last_words
  * @former: it is a member of a cluster that is being succeeded, and has no clients
@@ -42,7 +43,7 @@ struct node {
 	enum role role;
 	unsigned int id, damaged_in;
 	bool busy, wounded, off, enabled, active, refused, begins_late, lost_end;
-	bool lost_heard, former;
+	bool lost_heard, former, installed;
 	bool started_over, renewed, skipped;
 	uint64_t troubled, held;
 	struct process *agent, *clients[2];
@@ -86,8 +87,9 @@ bool service_reload(struct step *step, struct node *node);
 
 /* command.c. A command is words with blanks between them; @step may be NULL. */
 PRINTF(3) const struct process *run(struct step *step, struct node *node, const char *format, ...);
-/* The same in the background. */
+/* The same in the background; and on a host that has power. */
 struct process *command_start(struct node *node, const char *command);
+struct process *command_launch(struct host *host, const char *command);
 /* Like run(), without a line for the reader. */
 PRINTF(2) const struct process *look(struct node *node, const char *format, ...);
 /* Repeat it until it succeeds. */

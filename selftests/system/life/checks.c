@@ -98,6 +98,7 @@ static struct node *first_not_fine(const struct process **said)
 void check_fine(void)
 {
 	struct patience patience = { 0 };
+	const struct holder *holder;
 	const struct process *said;
 	struct node *node;
 
@@ -105,6 +106,9 @@ void check_fine(void)
 		if (!patience_left(&patience))
 			fail("the cluster does not heal: host%u says: %s", NUMBER(node), last_line(said));
 	narrate("every host says \"fine\"");
+	for_each_holder(holder)
+		if (holder->used && holder->check)
+			holder->check();
 }
 
 static void check_works(struct node *node, const char *command)

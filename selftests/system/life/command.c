@@ -55,7 +55,7 @@ static void command_says(struct process *process, const char *line)
 	paths_hear(line);
 }
 
-struct process *command_start(struct node *node, const char *command)
+struct process *command_launch(struct host *host, const char *command)
 {
 	char *text = strdupa(command);
 	const char *words[WORDS_MAX] = { 0 };
@@ -64,10 +64,15 @@ struct process *command_start(struct node *node, const char *command)
 
 	while (text && n < WORDS_MAX - 1)
 		words[n++] = strsep(&text, " ");
-	node_await_power(node);
-	process = process_start(node->host, words);
+	process = process_start(host, words);
 	process->heard = command_says;
 	return process;
+}
+
+struct process *command_start(struct node *node, const char *command)
+{
+	node_await_power(node);
+	return command_launch(node->host, command);
 }
 
 static void command_await(struct node *node, struct process *process, const char *command)

@@ -6,7 +6,8 @@
 #include "machine/disk.h"
 #include "machine/network.h"
 
-#define ACTIONS_MAX 64
+#define ACTIONS_MAX 128
+#define TABLES_MAX 16
 #define ONE_OF(step, ...) ({						\
 	static const uint64_t choices[] = { __VA_ARGS__ };		\
 									\
@@ -15,6 +16,8 @@
 
 struct settings settings;
 const char *life_only;
+bool life_holders;
+struct holder *holders;
 
 static struct step plan[STEPS_MAX], founding;
 static uint32_t chosen;
@@ -91,22 +94,56 @@ static bool is_named(const struct action *action)
 	return false;
 }
 
+void holder_add(struct holder *holder)
+{
+	struct holder **link = &holders;
+
+	while (*link)
+		link = &(*link)->next;
+	*link = holder;
+}
+
+static bool has_named(const struct action *action)
+{
+	for (; life_only && action && action->name; action++)
+		if (is_named(action))
+			return true;
+	return false;
+}
+
+static void draw_holders(struct step *step)
+{
+	struct holder *holder;
+
+	settings.holders = !pick(step, 3) || life_holders;
+	for_each_holder(holder)
+		settings.holders |= has_named(holder->actions);
+	for_each_holder(holder)
+		do
+			holder->used = settings.holders && (!holder->draw || holder->draw(step));
+		while (!holder->used && has_named(holder->actions));
+}
+
 /* Each seed has its own subset of the actions, so that those few meet each other often. */
 static void draw_plan(struct step *seed)
 {
-	const struct action *const tables[] = { faults, runbooks }, *action;
+	const struct action *tables[TABLES_MAX] = { faults, runbooks }, *action;
 	const struct action *enabled[ACTIONS_MAX * 8];
 	const unsigned int overlap = pick(seed, 4), interruption = pick(seed, 3);
 	const unsigned int share = 2 + pick(seed, 3);
-	unsigned int i, weight, n = 0;
+	unsigned int i, weight, n = 0, n_tables = 2;
+	const struct holder *holder;
 	struct step *step;
 
-	for (i = 0; i < COUNT(tables) || n < 8; i++) {
-		for (action = tables[i % COUNT(tables)]; action->name; action++)
+	for_each_holder(holder)
+		if (holder->used && holder->actions)
+			tables[n_tables++] = holder->actions;
+	for (i = 0; i < n_tables || n < 8; i++) {
+		for (action = tables[i % n_tables]; action->name; action++)
 			if (life_only ? is_named(action) : !pick(seed, share))
 				for (weight = action->weight; weight--;)
 					enabled[n++] = action;
-		if (life_only && i && !n)
+		if (life_only && i == n_tables - 1 && !n)
 			fail("no fault or runbook has such a name: %s", life_only);
 	}
 	for (step = plan; step < plan + STEPS_MAX; step++) {
@@ -202,6 +239,7 @@ uint64_t life_run(uint64_t seed, uint32_t steps)
 	draw_seed(pick(&step, UINT64_MAX));
 	draw_settings(&step);
 	draw_machine(&step);
+	draw_holders(&(struct step){ .random = ~seed });
 	draw_plan(&step);
 	chosen = steps;
 	task_start(NULL, life_main, NULL);

@@ -18,6 +18,7 @@ enum company {
 	QUIET,		/* none, and it begins in a cluster that is fine */
 };
 
+struct node;
 struct step;
 
 /*
@@ -52,14 +53,14 @@ struct step {
  * So many large keys of @ballast make snapshots take their time. With @one_file, hosts have no
  * Self. @manual turns AutoReplace off.
  * With @default_encryption, the files have no Encryption line.
- * With @never_paused, the hosts keep the promise of NeverPaused.
+ * With @never_paused, the hosts keep the promise of NeverPaused. For @holders, see struct holder.
  */
 extern struct settings {
 	unsigned int founders, newcomers;
 	const char *sizes;
 	uint64_t capacity, think;
 	unsigned int value_size, ballast;
-	bool one_file, manual, default_encryption, never_paused;
+	bool one_file, manual, default_encryption, never_paused, holders;
 } settings;
 
 static inline uint64_t pick(struct step *step, uint64_t bound)
@@ -73,6 +74,9 @@ uint64_t pick_time(struct step *step, uint64_t most);
 /* If set, lives have only the actions whose names contain one of these words. */
 extern const char *life_only;
 
+/* If set, all lives have holders, and not only one in three. */
+extern bool life_holders;
+
 /* Live with the steps that have a bit in @steps. Returns a hash of all that happened. */
 uint64_t life_run(uint64_t seed, uint32_t steps);
 /* For how long no fault has been in effect. */
@@ -81,7 +85,7 @@ uint64_t life_calm(void);
 /* report.c */
 extern enum verbosity { SILENT, COMMANDS, EVERYTHING } verbosity;
 
-#define PATHS_MAX 160
+#define PATHS_MAX 256
 
 /* What a life tells its parent. @rule tells kinds of failure apart. */
 extern struct report {
@@ -93,6 +97,38 @@ extern struct report {
 
 /* A line for whoever reads what the administrator did. */
 PRINTF(1) void narrate(const char *format, ...);
+
+/* One with @words is reached when a program prints them; the others call reached(). */
+struct path {
+	const char *name, *words;
+};
+
+/**
+ * struct holder - a part of ../holder, which a guest lacks. All fields are optional
+ * @actions: its faults and runbooks; they end with an empty one, as do @paths
+ * @draw: in a life with holders: does it have this one? Only then is it @used
+ * @install: write its files and enable its units, when a host first gets its agent
+ * @check: wait until everything runs again, after every member has said "fine"
+ */
+extern struct holder {
+	const struct action *actions;
+	const struct path *paths;
+	bool (*draw)(struct step *step);
+	void (*install)(struct node *node);
+	void (*check)(void);
+	bool used;
+	struct holder *next;
+} *holders;
+
+void holder_add(struct holder *holder);
+
+#define HOLDER(...)								\
+	static struct holder this_holder = { __VA_ARGS__ };			\
+	__attribute__((constructor)) static void add_this_holder(void)		\
+	{									\
+		holder_add(&this_holder);					\
+	}
+#define for_each_holder(holder) for (holder = holders; holder; holder = holder->next)
 
 /* paths.c. Count the rare paths of which @line tells. */
 void paths_hear(const char *line);

@@ -30,6 +30,7 @@ static const char usage[] =
 	"  --jobs N      lives at a time (1)\n"
 	"  --steps MASK  only the steps that have a bit in this number\n"
 	"  --only A,B    only the faults and runbooks that have A or B in their names\n"
+	"  --holders     every life has holders, not only one in three\n"
 	"  --keep-going  do not stop at a failure, and do not shrink it\n"
 	"  --verbose     print the administrator's commands; twice: the journals, too\n";
 
@@ -126,6 +127,7 @@ static void explain(uint64_t seed, const char *rule)
 
 	printf("# Shrunk to %d steps. For the journals: %s --seed %" PRIu64 " --steps %#x -vv",
 	       __builtin_popcount(steps), program_invocation_name, seed, steps);
+	fputs(life_holders ? " --holders" : "", stdout);
 	printf(life_only ? " --only '%s'\n" : "\n", life_only);
 	live(seed, steps, COMMANDS);
 }
@@ -234,7 +236,7 @@ static void parse(int argc, char **argv)
 		{ "seed", 1, NULL, 's' }, { "lives", 1, NULL, 'l' }, { "minutes", 1, NULL, 'm' },
 		{ "jobs", 1, NULL, 'j' }, { "steps", 1, NULL, 'S' }, { "only", 1, NULL, 'o' },
 		{ "keep-going", 0, NULL, 'k' }, { "verbose", 0, NULL, 'v' }, { "help", 0, NULL, 'h' },
-		{ 0 }
+		{ "holders", 0, NULL, 'H' }, { 0 }
 	};
 	int option;
 
@@ -246,6 +248,7 @@ static void parse(int argc, char **argv)
 		case 'j': options.jobs = number(1, JOBS_MAX); break;
 		case 'S': options.steps = number(0, ALL_STEPS); break;
 		case 'o': life_only = optarg; break;
+		case 'H': life_holders = true; break;
 		case 'k': options.keep_going = true; break;
 		case 'v': options.verbosity += options.verbosity < EVERYTHING; break;
 		default:

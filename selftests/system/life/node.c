@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Power, and a systemd that runs paxosd@one.service and the clients. */
+/* Power, paxosd@one.service and the clients. systemd.c runs the other units. */
 
 #include <arpa/inet.h>
 #include <signal.h>
@@ -7,6 +7,7 @@
 #include "admin.h"
 #include "checks.h"
 #include "machine/tree.h"
+#include "systemd.h"
 
 #define RESTART_AFTER	(5 * SECOND)
 #define STOP_TIMEOUT	(10 * SECOND)
@@ -119,6 +120,7 @@ static void node_boot(struct node *node)
 	node->active = node->enabled;
 	node->refused = false;
 	node->agent = NULL;
+	units_boot(node);
 	waiters_wake(&node->changed);
 }
 
@@ -226,7 +228,11 @@ void node_reboot(struct node *node)
 	const unsigned int boot = node->host->boots;
 
 	narrate("host%u# reboot", NUMBER(node));
-	agent_stop(node);
+	units_shut_down(node, AGENT_UNIT);
+	if (node->host->boots == boot) {
+		agent_stop(node);
+		units_shut_down(node, NULL);
+	}
 	if (node->host->boots == boot && node->host->kernel) {
 		disk_sync_all(node->host->disk);
 		host_cut_power(node->host);
@@ -246,11 +252,25 @@ void node_retire(struct node *node)
 		node_switch_off(node);
 	tree_remove(node->host, STATE);
 	tree_remove(node->host, CONFIG);
+	tree_remove(node->host, ENABLED_UNITS);
 	node->role = SPARE;
+	node->installed = false;
 	node->enabled = false;
 	node->wounded = false;
 	node->begins_late = false;
 	node->busy = false;
+}
+
+static void holders_install(struct node *node)
+{
+	const struct holder *holder;
+
+	if (node->installed)
+		return;
+	node->installed = true;
+	for_each_holder(holder)
+		if (holder->used && holder->install)
+			holder->install(node);
 }
 
 void service_start(struct node *node)
@@ -260,6 +280,7 @@ void service_start(struct node *node)
 	node->active = true;
 	node->refused = false;
 	waiters_wake(&node->changed);
+	holders_install(node);
 }
 
 void service_stop(struct node *node)

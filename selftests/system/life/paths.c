@@ -4,10 +4,7 @@
 #include <string.h>
 #include "life.h"
 
-/* One with @words is reached when a program prints them; the others call reached(). */
-static const struct path {
-	const char *name, *words;
-} paths[] = {
+static const struct path common[] = {
 	{ "the power fails during a write" },
 	{ "a power cut loses written data" },
 	{ "a power cut loses a change to a directory" },
@@ -50,28 +47,45 @@ static const struct path {
 	{ "a command is forwarded to the leader", "forwards a paxosctl command" },
 	{ "a disk is full", "No space left on device" },
 	{ "a write fails", "Input/output error" },
+	{ 0 }
 };
+
+static struct path paths[PATHS_MAX];
+static unsigned int n_paths;
+
+static void path_add(struct path path)
+{
+	if (n_paths == PATHS_MAX)
+		fail("there are more than %d paths", PATHS_MAX);
+	paths[n_paths++] = path;
+}
+
+static void paths_add(const struct path *path, const struct action *action)
+{
+	for (; path && path->name; path++)
+		path_add(*path);
+	for (; action && action->name; action++)
+		path_add((struct path){ action->name });
+}
 
 const char *path_name(unsigned int i)
 {
-	const struct action *action;
+	const struct holder *holder;
 
-	if (i < COUNT(paths))
-		return paths[i].name;
-	i -= COUNT(paths);
-	for (action = faults; action->name; action++)
-		if (!i--)
-			return action->name;
-	for (action = runbooks; action->name && i; action++)
-		i--;
-	return action->name;
+	if (!n_paths) {
+		paths_add(common, faults);
+		paths_add(NULL, runbooks);
+		for_each_holder(holder)
+			paths_add(holder->paths, holder->actions);
+	}
+	return i < n_paths ? paths[i].name : NULL;
 }
 
 void reached(const char *path)
 {
 	unsigned int i;
 
-	for (i = 0; path_name(i) && i < PATHS_MAX; i++)
+	for (i = 0; path_name(i); i++)
 		if (!strcmp(path_name(i), path)) {
 			report->paths[i]++;
 			return;
@@ -83,7 +97,7 @@ void paths_hear(const char *line)
 {
 	unsigned int i;
 
-	for (i = 0; i < COUNT(paths); i++)
+	for (i = 0; path_name(i); i++)
 		if (paths[i].words && strstr(line, paths[i].words))
 			report->paths[i]++;
 }

@@ -113,6 +113,7 @@ struct inode *inode_new(struct disk *disk, const struct inode *directory, mode_t
 	inode->number = ++disk->last_number;
 	inode->mode = mode;
 	inode->limited = directory && directory->limited;
+	inode->in_memory = directory && directory->in_memory;
 	inode->next = disk->inodes;
 	inode->link = &disk->inodes;
 	if (inode->next)

@@ -35,6 +35,7 @@ struct contents {
  * @users: names in the cache, and open files. Without any, it takes no space
  * @references: those, durable names and unsynced changes
  * @limited: it counts against disk.capacity, as all does that is created in it
+ * @in_memory: no fault of the disk strikes it, or what is created in it
  * @has_orphans: the cache may have blocks that a failed sync has left
  * @lock: the file that has flock() on it
  * @device: of a device file
@@ -48,7 +49,7 @@ struct inode {
 	struct contents cached, durable;
 	size_t dirty_from, dirty_to;
 	unsigned int users, references;
-	bool limited, has_orphans;
+	bool limited, in_memory, has_orphans;
 	void *lock;
 	struct device_node device;
 };

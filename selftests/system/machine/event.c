@@ -38,6 +38,19 @@ LIBC(int, nanosleep, const struct timespec *duration, struct timespec *left)
 	return 0;
 }
 
+LIBC(int, clock_nanosleep, clockid_t clock, int flags, const struct timespec *time,
+     struct timespec *left)
+{
+	const uint64_t end = nanoseconds(time) + (flags & TIMER_ABSTIME ? 0 : host_monotonic());
+
+	if (clock == CLOCK_REALTIME)
+		fail("timers on the wall clock are not simulated");
+	process_call();
+	while (host_monotonic() < end)
+		process_block(host_deadline(end));
+	return 0;
+}
+
 static int poll_once(struct pollfd *events, nfds_t n, bool watch)
 {
 	struct open_file *file;

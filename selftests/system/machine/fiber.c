@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <sanitizer/asan_interface.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <ucontext.h>
 #include "fiber.h"
@@ -15,18 +16,31 @@
 
 #define STACK_SIZE	(2 << 20)
 #define GUARD_SIZE	(64 << 10)
+/* More than fiber_leave() and fiber_fork() keep below their frame addresses. */
+#define FRAME_SIZE	512
 
 #pragma weak __sanitizer_start_switch_fiber
 #pragma weak __sanitizer_finish_switch_fiber
 #pragma weak __asan_unpoison_memory_region
 
-/* @in_use: the frames from @low on belong to a function that has not returned. */
+/**
+ * struct fiber - see fiber.h
+ * @in_use: the frames from @low on belong to a function that has not returned
+ * @lender: NULL unless it was forked. It then runs on the stack of that fiber
+ * @saved: its frames, while those of another fiber are in their place
+ * @forked: its frames as they were at the fork, from @forked_low on
+ * @variables: are exchanged with @other_variables while it runs
+ */
 struct fiber {
 	void *jump[5];
 	char *stack, *low;
 	void (*run)(void);
 	bool started, in_use;
 	int error;
+	struct fiber *lender;
+	char *saved, *forked, *forked_low;
+	long *variables, *other_variables;
+	size_t n_variables;
 };
 
 static struct fiber *running;
@@ -51,9 +65,82 @@ static void switch_end(const void **stack, size_t *size)
 		__sanitizer_finish_switch_fiber(NULL, stack, size);
 }
 
+static char *fiber_top(const struct fiber *fiber)
+{
+	return (fiber->lender ?: fiber)->stack + STACK_SIZE;
+}
+
+/* Remove ASan's red zones from its frames. Returns the size of those. */
+static size_t frames_unpoison(const struct fiber *fiber)
+{
+	const size_t size = fiber_top(fiber) - fiber->low;
+
+	if (__asan_unpoison_memory_region)
+		__asan_unpoison_memory_region(fiber->low, size);
+	return size;
+}
+
+static void frames_save(struct fiber *fiber)
+{
+	const size_t size = frames_unpoison(fiber);
+
+	fiber->saved = realloc(fiber->saved, size);
+	memcpy(fiber->saved, fiber->low, size);
+}
+
+static void fiber_displace(struct fiber *out, const struct fiber *in, const struct fiber *child)
+{
+	volatile long *one = child->variables, *other = child->other_variables;
+	size_t n;
+	long word;
+
+	frames_save(out);
+	memcpy(in->low, in->saved, frames_unpoison(in));
+	for (n = child->n_variables; n--; one++, other++) {
+		word = *one;
+		if (word != *other) {
+			*one = *other;
+			*other = word;
+		}
+	}
+}
+
+bool fiber_fork(struct fiber *child, long *variables, size_t n)
+{
+	const volatile long *from = variables;
+	size_t size;
+
+	child->lender = running->lender ?: running;
+	child->variables = variables;
+	child->n_variables = n;
+	child->other_variables = realloc(child->other_variables, n * sizeof(long) + 1);
+	while (n--)
+		child->other_variables[n] = from[n];
+	child->low = (char *)__builtin_frame_address(0) - FRAME_SIZE;
+	child->started = true;
+	if (__builtin_setjmp(child->jump)) {
+		switch_end(NULL, NULL);
+		return true;
+	}
+	frames_save(child);
+	size = fiber_top(child) - child->low;
+	child->forked = memcpy(realloc(child->forked, size), child->saved, size);
+	child->forked_low = child->low;
+	return false;
+}
+
+void fiber_share(struct fiber *parent, const void *from)
+{
+	const char *byte;
+
+	for (byte = from; byte < fiber_top(running); byte++)
+		if (*byte != running->forked[byte - running->forked_low])
+			parent->saved[byte - parent->low] = *byte;
+}
+
 void fiber_leave(void)
 {
-	running->low = __builtin_frame_address(0);
+	running->low = (char *)__builtin_frame_address(0) - FRAME_SIZE;
 	running->error = errno;
 	switch_begin(scheduler_stack, scheduler_size);
 	if (!__builtin_setjmp(running->jump))
@@ -82,13 +169,11 @@ struct fiber *fiber_prepare(struct fiber *fiber, void (*run)(void))
 		if (fiber->stack == MAP_FAILED || mprotect(fiber->stack, GUARD_SIZE, PROT_NONE))
 			fail("no memory for a stack");
 	}
-	if (fiber->in_use) {
-		if (__asan_unpoison_memory_region)
-			__asan_unpoison_memory_region(fiber->low,
-						      fiber->stack + STACK_SIZE - fiber->low);
-		fiber->started = false;
-		fiber->in_use = false;
-	}
+	if (fiber->in_use)
+		frames_unpoison(fiber);
+	fiber->started &= !fiber->in_use && !fiber->lender;
+	fiber->in_use = false;
+	fiber->lender = NULL;
 	fiber->run = run;
 	return fiber;
 }
@@ -107,11 +192,15 @@ __attribute__((noinline)) static void fiber_begin(struct fiber *fiber)
 void fiber_enter(struct fiber *fiber)
 {
 	running = fiber;
-	switch_begin(fiber->stack, STACK_SIZE);
+	if (fiber->lender)
+		fiber_displace(fiber->lender, fiber, fiber);
+	switch_begin(fiber_top(fiber) - STACK_SIZE, STACK_SIZE);
 	if (!__builtin_setjmp(scheduler)) {
 		if (!fiber->started)
 			fiber_begin(fiber);
 		fiber_jump(fiber->jump);
 	}
 	switch_end(NULL, NULL);
+	if (running->lender)
+		fiber_displace(running, running->lender, running);
 }

@@ -92,6 +92,17 @@ void files_close(struct process *process, bool on_exec)
 			descriptor_close(&process->files[fd]);
 }
 
+void files_inherit(struct process *child)
+{
+	int fd;
+
+	for (fd = 0; fd < FILES_MAX; fd++) {
+		child->files[fd] = this_process->files[fd];
+		if (child->files[fd].file)
+			child->files[fd].file->opens++;
+	}
+}
+
 void files_abandon(struct process *process)
 {
 	struct open_file *file;
@@ -140,6 +151,11 @@ LIBC(int, dup3, int fd, int to, int flags)
 	return to;
 }
 
+LIBC(int, dup2, int fd, int to)
+{
+	return fd == to && file_of(fd, NULL) ? to : __wrap_dup3(fd, to, 0);
+}
+
 LIBC(int, fcntl, int fd, int command, ...)
 {
 	const int settable = O_NONBLOCK | O_DIRECT | O_APPEND;
@@ -156,9 +172,12 @@ LIBC(int, fcntl, int fd, int command, ...)
 	va_end(args);
 	if (command == F_DUPFD_CLOEXEC)
 		return file_duplicate(fd, value, O_CLOEXEC);
-	if (command != F_SETFL)
+	if (command == F_SETFD)
+		this_process->files[fd].close_on_exec = value & FD_CLOEXEC;
+	else if (command == F_SETFL)
+		file->flags = (file->flags & ~settable) | (value & settable);
+	else
 		fail("fcntl %d is not simulated", command);
-	file->flags = (file->flags & ~settable) | (value & settable);
 	return 0;
 }
 
@@ -188,9 +207,27 @@ LIBC(ssize_t, write, int fd, const void *bytes, size_t size)
 	return libc_result(n);
 }
 
-/* Input and output are kept in the process. */
+static ssize_t null_read(struct open_file *file, void *bytes, size_t size)
+{
+	return 0;
+}
+
+static ssize_t null_write(struct open_file *file, const void *bytes, size_t size)
+{
+	return size;
+}
+
+int null_install(int flags)
+{
+	static const struct file_ops ops = { .read = null_read, .write = null_write };
+
+	return file_install(file_new(&ops, sizeof(struct open_file)), flags);
+}
+
+/* Input and output are kept in the process that the administrator has started. */
 struct standard_file {
 	struct open_file file;
+	struct process *process;
 	struct output *output;
 };
 
@@ -218,7 +255,7 @@ LIBC(int, isatty, int fd)
 static ssize_t standard_write(struct open_file *file, const void *bytes, size_t size)
 {
 	struct output *output = ((struct standard_file *)file)->output;
-	struct process *process = this_process;
+	struct process *process = ((struct standard_file *)file)->process;
 	char *end;
 
 	output->text = realloc(output->text, output->length + size + 1);
@@ -245,6 +282,7 @@ void files_open_standard(struct process *process)
 	process->err.text = strdup("");
 	for (fd = 0; fd < 3; fd++) {
 		standard = file_new(&ops, sizeof(*standard));
+		standard->process = process;
 		standard->output = fd == 2 ? &process->err : &process->out;
 		process->files[fd].file = &standard->file;
 	}

@@ -47,6 +47,9 @@ short file_poll(struct open_file *file, bool watch);
 bool file_await(struct open_file *file, uint64_t deadline);
 
 void files_open_standard(struct process *process);
+/* The child of a fork gets the descriptors of this process. */
+void files_inherit(struct process *child);
+int null_install(int flags);
 void files_close(struct process *process, bool on_exec);
 void files_abandon(struct process *process);
 

@@ -36,7 +36,6 @@ bool machine_await(uint64_t when)
 void host_install(struct host *host)
 {
 	tree_make_directory(host, "/etc/paxos");
-	tree_make_directory(host, "/run");
 	tree_make_directory(host, "/var/backups");
 	tree_make_directory(host, "/var/tmp");
 	tree_make_directory(host, "/var/lib/paxos")->limited = true;
@@ -53,6 +52,8 @@ void host_boot(struct host *host)
 	host->last_pid = 100;
 	tree_remove(host, "/dev");
 	tree_remove(host, "/proc");
+	tree_remove(host, "/run");
+	tree_make_directory(host, "/run")->in_memory = true;
 	tree_remove(host, "/sys");
 	snprintf(id, sizeof(id), "%08x-%04x-4000-%04x-000000000000\n", (uint32_t)draw_from(&boot, 1ULL << 32),
 		 host->number, host->boots);

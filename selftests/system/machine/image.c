@@ -22,7 +22,8 @@ struct image {
 	void *handle;
 	long *data, *initial;
 	size_t initialized, size;
-	bool taken, used;
+	unsigned int taken;
+	bool used;
 };
 
 static struct image *images;
@@ -110,31 +111,44 @@ static void image_reset(struct image *image)
 		fail("cannot reset %s", image->name);
 }
 
+bool image_exists(const char *name)
+{
+	const struct image *image = images;
+
+	while (image && strcmp(image->name, name))
+		image = image->next;
+	return image;
+}
+
 struct image *image_take(const char *name)
 {
 	struct image *image;
-	bool known = false;
 
 	for (image = images; image; image = image->next) {
-		if (strcmp(image->name, name))
-			continue;
-		known = true;
-		if (image->taken)
+		if (image->taken || strcmp(image->name, name))
 			continue;
 		if (image->used)
 			image_reset(image);
-		image->taken = true;
+		image->taken = 1;
 		image->used = true;
 		return image;
 	}
-	if (known)
+	if (image_exists(name))
 		fail("too many instances of %s are running", name);
 	return NULL;
 }
 
+long *image_share(struct image *image, size_t *n)
+{
+	image->taken++;
+	*n = image->size;
+	return image->data;
+}
+
 void image_release(struct image *image)
 {
-	image->taken = false;
+	if (image)
+		image->taken--;
 }
 
 void *image_symbol(const struct image *image, const char *symbol)

@@ -57,11 +57,22 @@ static void place_follow(struct place *place)
 	place->inode = tree_child(place->directory, place->name);
 }
 
+/* No fault of the disk strikes /run. */
+static int path_change(const char *path)
+{
+	if (strncmp(path, "/run/", strlen("/run/")))
+		return storage_change(true);
+	process_call();
+	return 0;
+}
+
 static int path_open(int from, const char *path, int flags, mode_t mode)
 {
 	struct place place;
-	int error = flags & (O_CREAT | O_TRUNC) ? storage_change(true) : 0;
+	int error = flags & (O_CREAT | O_TRUNC) ? path_change(path) : 0;
 
+	if (!strcmp(path, "/dev/null"))
+		return null_install(flags);
 	error = error ?: place_find(&place, from, path);
 	if (!error && !(flags & O_EXCL))
 		place_follow(&place);
@@ -120,7 +131,7 @@ LIBC(int, mkdirat, int from, const char *path, mode_t mode)
 {
 	struct place place;
 
-	return libc_result(storage_change(true) ?: place_find(&place, from, path) ?:
+	return libc_result(path_change(path) ?: place_find(&place, from, path) ?:
 			   place_create(&place, S_IFDIR | (mode & 0700)));
 }
 
@@ -154,7 +165,7 @@ static int path_removable(const struct inode *inode, bool directory)
 LIBC(int, unlinkat, int from, const char *path, int flags)
 {
 	struct place place;
-	const int error = storage_change(true) ?: place_existing(&place, from, path) ?:
+	const int error = path_change(path) ?: place_existing(&place, from, path) ?:
 			  path_removable(place.inode, flags & AT_REMOVEDIR);
 
 	if (!error)
@@ -171,7 +182,7 @@ LIBC(int, renameat2, int from, const char *old_path, int to, const char *new_pat
      unsigned int flags)
 {
 	struct place old, new;
-	int error = storage_change(true) ?: place_existing(&old, from, old_path) ?:
+	int error = path_change(new_path) ?: place_existing(&old, from, old_path) ?:
 		    place_find(&new, to, new_path);
 
 	if (flags & ~RENAME_NOREPLACE)

@@ -107,6 +107,34 @@ LIBC(int, printf, const char *format, ...)
 	return n;
 }
 
+static int descriptor_print(int fd, const char *format, va_list args)
+{
+	char text[2048];
+
+	vsnprintf(text, sizeof(text), format, args);
+	return __wrap_write(fd, text, strlen(text));
+}
+
+LIBC(int, dprintf, int fd, const char *format, ...)
+{
+	va_list args;
+	int n;
+
+	va_start(args, format);
+	n = descriptor_print(fd, format, args);
+	va_end(args);
+	return n;
+}
+
+void process_print(int fd, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	descriptor_print(fd, format, args);
+	va_end(args);
+}
+
 LIBC(int, puts, const char *text)
 {
 	return __wrap_printf("%s\n", text);

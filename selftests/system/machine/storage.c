@@ -89,7 +89,8 @@ static ssize_t storage_write_at(struct disk_file *open, const void *bytes, size_
 		return -EBADF;
 	if (storage_misaligned(&open->file, bytes, size, offset))
 		return -EINVAL;
-	return storage_change(false) ?: inode_write(open->inode, bytes, size, offset);
+	return (open->inode->in_memory ? 0 : storage_change(false)) ?:
+	       inode_write(open->inode, bytes, size, offset);
 }
 
 static ssize_t storage_read(struct open_file *file, void *bytes, size_t size)

@@ -26,7 +26,6 @@ RETURNS(prctl, 0)
 RETURNS(pthread_detach, 0)
 RETURNS(pthread_mutex_destroy, 0)
 RETURNS(pthread_setname_np, 0)
-RETURNS(sd_watchdog_enabled, 0)
 RETURNS(sem_destroy, 0)
 RETURNS(setpriority, 0)
 RETURNS(setrlimit, 0)
@@ -59,17 +58,20 @@ LIBC(long, syscall, long number, ...)
 {
 	struct __user_cap_data_struct *sets;
 	va_list args;
+	int pid;
 
 	if (number == SYS_gettid)
 		return this_process->pid;
 	if (number == SYS_ioprio_get || number == SYS_ioprio_set)
 		return 0;
-	if (number != SYS_capget)
-		fail("system call %ld is not simulated", number);
 	va_start(args, number);
-	va_arg(args, void *);
+	pid = va_arg(args, long);
 	sets = va_arg(args, void *);
 	va_end(args);
+	if (number == SYS_pidfd_open)
+		return pidfd_install(pid);
+	if (number != SYS_capget)
+		fail("system call %ld is not simulated", number);
 	memset(sets, 0xff, _LINUX_CAPABILITY_U32S_3 * sizeof(*sets));
 	return 0;
 }
@@ -134,37 +136,24 @@ LIBC(FILE *, popen, const char *command, const char *mode)
 
 MISSING(chdir)
 MISSING(dirfd)
-MISSING(dprintf)
-MISSING(dup2)
-MISSING(execve)
-MISSING(execvpe)
-MISSING(fork)
-MISSING(getpgid)
-MISSING(getpgrp)
-MISSING(getppid)
 MISSING(gettid)
 MISSING(glob)
 MISSING(globfree)
-MISSING(kill)
 MISSING(mkdtemp)
 MISSING(newterm)
 MISSING(nftw)
 MISSING(pclose)
-MISSING(pipe2)
 MISSING(posix_spawn)
 MISSING(pthread_getcpuclockid)
 MISSING(pthread_setschedparam)
-MISSING(putenv)
-MISSING(raise)
 MISSING(reboot)
 MISSING(removexattr)
 MISSING(rmdir)
-MISSING(setpgid)
-MISSING(setsid)
 MISSING(sigtimedwait)
 MISSING(socketpair)
 MISSING(statx)
 MISSING(sync)
+MISSING(system)
 MISSING(tcgetpgrp)
 MISSING(tcsetpgrp)
 MISSING(timer_create)
@@ -172,5 +161,3 @@ MISSING(timer_delete)
 MISSING(timer_gettime)
 MISSING(timer_settime)
 MISSING(umount2)
-MISSING(vfork)
-MISSING(waitpid)
