@@ -21,7 +21,8 @@ SYSTEM_LOADABLE := address
 SYSTEM_MODULES := $(filter-out $(KV_SOURCES),$(wildcard $(addsuffix /*.c,kmod \
 	$(addprefix kmod/,base group consumer net netlink kv kv/* $(SYSTEM_LOADABLE)))))
 SYSTEM_KERNEL := $(call system_objects,$(SYSTEM_MODULES) $(wildcard $(SYSTEM)/kernel/*.c))
-SYSTEM_IMAGES := $(addprefix $(SYSTEM_B)/,kernel.so paxosd.so paxosctl.so client.so)
+SYSTEM_IMAGES := $(addprefix $(SYSTEM_B)/,kernel.so paxosd.so paxosctl.so client.so \
+	paxos-failover.so)
 
 $(SYSTEM_B)/%.o: %.c Makefile $(SYSTEM)/rules.mk
 	$(call compile,$(SYSTEM_FLAGS))
@@ -80,6 +81,8 @@ $(SYSTEM_B)/paxosd.so: $(call system_objects,$(filter-out $(LIB),$(PAXOSD_SOURCE
 	$(call system_image,$(PAXOSD_LIBS))
 $(SYSTEM_B)/paxosctl.so: $(call system_objects,$(filter-out $(LIB),$(PAXOSCTL_SOURCES)) $(SYSTEM_LIB))
 	$(call system_image,$(PAXOSCTL_LIBS))
+$(SYSTEM_B)/paxos-failover.so: $(call system_objects,$(filter-out $(LIB),$(FAILOVER_SOURCES)) $(SYSTEM_LIB))
+	$(call system_image,$(FAILOVER_LIBS))
 $(SYSTEM_B)/client.so: $(SYSTEM_CLIENT)
 	$(call system_image,-lmnl)
 

@@ -42,6 +42,12 @@ LIBC(int, sysinfo, struct sysinfo *host)
 	return 0;
 }
 
+LIBC(int, reboot, int how)
+{
+	host_reset("reboot(2)");
+	return 0;
+}
+
 LIBC(int, gethostname, char *name, size_t size)
 {
 	snprintf(name, size, "host%u", this_host->number);
@@ -146,7 +152,6 @@ MISSING(pclose)
 MISSING(posix_spawn)
 MISSING(pthread_getcpuclockid)
 MISSING(pthread_setschedparam)
-MISSING(reboot)
 MISSING(removexattr)
 MISSING(rmdir)
 MISSING(sigtimedwait)
