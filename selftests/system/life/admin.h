@@ -25,7 +25,7 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @installed: it has the files and units of the holders
  * @active: systemd keeps paxosd@one running
  * @refused: that has exited with 3, and @last_words
- * @former: it is a member of a cluster that is being succeeded, and has no clients
+ * @former: it is in another cluster, which is being succeeded or is a copy, and has no clients
  * @lost_end: it is wounded, and may lack the end of its log
  * @lost_heard: its file "heard" was damaged
  * @begins_late: it has logged that its log begins after slot 1
@@ -151,6 +151,7 @@ bool runbook_new_mainboard(struct step *step);
 bool runbook_back_up(struct step *step);
 bool runbook_restore(struct step *step);
 bool runbook_recover(struct step *step);
+bool runbook_copy(struct step *step);
 bool mistake_older_copy(struct step *step);
 
 /* clone.c. @copy gets the disk and the address of @node, and stays off. */

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Backups, the two ways to begin a new cluster from an old one, and two mistakes. */
+/* Backups, the three ways to begin a new cluster from an old one, and a mistake. */
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include "checks.h"
 #include "history.h"
 #include "machine/tree.h"
@@ -106,9 +107,67 @@ static bool is_former(const struct node *node)
 	return node->former;
 }
 
-/* The old hosts boot, and are dealt with, in any order. */
+static void former_rejoin(struct step *step, struct node *node, const char *cluster)
+{
+	service_stop(node);
+	insist_on_room(step, node, "paxosctl rejoin --yes -c " CONFIG, cluster);
+	node->former = false;
+	service_start(node);
+	node_await_vote(node);
+	node->role = VOTER;
+	node->wounded = false;
+	node->busy = false;
+	reached("an old member rejoins a new history");
+}
+
+/* Until it rejoins, it is no member, and no fault strikes it. */
+static void former_switch_off(struct node *node)
+{
+	node_switch_off(node);
+	node->role = SPARE;
+	node->busy = true;
+	node->enabled = true;
+}
+
+static bool is_former_and_off(const struct node *node)
+{
+	return node->former && node->off;
+}
+
+static void former_await_stop(struct node *node)
+{
+	struct patience patience = { 0 };
+
+	do {
+		if (!look(node, "paxosctl kv put -t 1s revived x")->status)
+			fail("host%u has revived the old cluster", NUMBER(node));
+		if (!patience_left(&patience))
+			fail("host%u never stops for its successor", NUMBER(node));
+	} while (!strstr(look(node, "paxosctl status")->out.text, "this member has stopped"));
+}
+
+/* "Old members that hear neither the successor nor a member that has heard it cannot know." */
+static void formers_return(struct step *step)
+{
+	struct node *node;
+
+	faults_suspend();
+	check_fine();
+	while ((node = node_pick(step, SPARE, is_former_and_off))) {
+		node_switch_on(node);
+		task_sleep(pick_time(step, 4 * SECOND));
+	}
+	for_each_node(node)
+		if (node->former)
+			former_await_stop(node);
+	faults_resume();
+	reached("old members boot after the confirmation");
+}
+
+/* The old hosts boot, and are dealt with, in any order. Some stay off until after the confirmation. */
 static void cluster_succeed(struct step *step, struct node *first, unsigned int lost)
 {
+	const bool leaves_some = !pick(step, 3) && machine_is_simulated;
 	char *cluster = config_get(first, "Cluster");
 	struct node *node;
 
@@ -116,24 +175,33 @@ static void cluster_succeed(struct step *step, struct node *first, unsigned int 
 	for_each_member(node)
 		if (node->former && pick(step, 2))
 			service_start(node);
+	task_sleep(pick(step, settings.holders ? 20 * SECOND : SECOND));
 	while ((node = node_pick(step, JOINING, is_former))) {
-		if (!pick(step, 3))
+		/* Too early. A fault may hide the old hosts, which must then hold nothing. */
+		if (!pick(step, 3) && !settings.holders)
 			run(step, first, "paxosctl confirm --yes");
 		task_sleep(pick_time(step, 4 * SECOND));
-		service_stop(node);
-		insist_on_room(step, node, "paxosctl rejoin --yes -c " CONFIG, cluster);
-		node->former = false;
-		service_start(node);
-		node_await_vote(node);
-		node->role = VOTER;
-		node->wounded = false;
-		reached("an old member rejoins a new history");
+		if (leaves_some && pick(step, 4))
+			former_switch_off(node);
+		else
+			former_rejoin(step, node, cluster);
 	}
 	insist(step, first, "paxosctl confirm --yes");
 	cluster_await_level();
+	if (node_pick(step, SPARE, is_former))
+		formers_return(step);
+	while ((node = node_pick(step, SPARE, is_former))) {
+		node->role = JOINING;
+		former_rejoin(step, node, cluster);
+	}
 	check_fine();
 	cluster_grow(step, lost);
 	free(cluster);
+}
+
+static bool backup_provide(struct step *step)
+{
+	return (backup.exists && backup.era == history_era) || runbook_back_up(step);
 }
 
 bool runbook_restore(struct step *step)
@@ -142,7 +210,7 @@ bool runbook_restore(struct step *step)
 	const bool keeps = pick(step, 4);
 	unsigned int lost;
 
-	if ((!backup.exists || backup.era != history_era) && !runbook_back_up(step))
+	if (!backup_provide(step))
 		return false;
 	task_sleep(pick_time(step, 4 * SECOND));
 	lost = cluster_abandon(step, node, keeps);
@@ -196,6 +264,38 @@ bool runbook_recover(struct step *step)
 	history_cut(0, chosen);
 	cluster_succeed(step, node, lost);
 	free(old);
+	return true;
+}
+
+/* On production's network, and with its units enabled. It is made from a backup, or from a clone. */
+bool runbook_copy(struct step *step)
+{
+	struct node *copy = node_pick(step, SPARE, node_is_idle), *from = node_pick(step, VOTER, NULL);
+	const bool cloned = !pick(step, 3);
+	char command[160];
+
+	if (!copy || (!cloned && !backup_provide(step)))
+		return false;
+	copy->busy = true;
+	copy->former = true;
+	copy->id = from->id;
+	node_switch_on(copy);
+	config_derive(copy, from);
+	if (cloned) {
+		narrate("host%u gets " STATE " of host%u", NUMBER(copy), NUMBER(from));
+		copy->host->disk->capacity = MAX(copy->host->disk->capacity, 2 * from->host->disk->used);
+		tree_copy(from->host, STATE, copy->host, STATE);
+	} else {
+		tree_copy(&hosts[0], BACKUP, copy->host, BACKUP);
+	}
+	snprintf(command, sizeof(command), "paxosctl %s --yes --copy --hosts %u=%s -c " CONFIG,
+		 cloned ? "recover" : "snapshot restore", copy->id, node_address(copy));
+	insist_on_room(step, copy, command, cloned ? "--json" : BACKUP);
+	service_start(copy);
+	insist(NULL, copy, "paxosctl kv put copy x");
+	task_sleep(pick(step, settings.holders ? 40 * SECOND : 4 * SECOND));
+	node_retire(copy);
+	copy->former = false;
 	return true;
 }
 

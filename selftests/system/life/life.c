@@ -179,6 +179,21 @@ static void await_turn(enum company company)
 	}
 }
 
+void faults_suspend(void)
+{
+	running[QUIET]++;
+	while (running[FAULT]) {
+		task_watch(&step_ends);
+		task_block(FOREVER);
+	}
+}
+
+void faults_resume(void)
+{
+	running[QUIET]--;
+	waiters_wake(&step_ends);
+}
+
 static void step_run(void *context)
 {
 	struct step *step = context;

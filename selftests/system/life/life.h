@@ -81,6 +81,9 @@ extern bool life_holders;
 uint64_t life_run(uint64_t seed, uint32_t steps);
 /* For how long no fault has been in effect. */
 uint64_t life_calm(void);
+/* For a runbook: wait until the faults have ended, and let no step begin until it resumes them. */
+void faults_suspend(void);
+void faults_resume(void);
 
 /* report.c */
 extern enum verbosity { SILENT, COMMANDS, EVERYTHING } verbosity;

@@ -23,6 +23,7 @@ static const struct path common[] = {
 	{ "the power fails between the old log and the repaired one" },
 	{ "a damaged log is salvaged" },
 	{ "an old member rejoins a new history" },
+	{ "old members boot after the confirmation" },
 	{ "agents found a cluster", "founds group" },
 	{ "a host leaves", "This host has left." },
 	{ "a member sets its state aside", " starts over. " },

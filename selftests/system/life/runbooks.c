@@ -147,6 +147,7 @@ const struct action runbooks[] = {
 	{ "runbook: back up", OPERATION, 2, runbook_back_up },
 	{ "runbook: restore", SOLE, 1, runbook_restore },
 	{ "runbook: recover", SOLE, 1, runbook_recover },
+	{ "runbook: a copy for testing", SOLE, 1, runbook_copy, .simulated = true },
 	{ "runbook: change the key", SOLE, 1, runbook_change_key },
 	{ "runbook: change the encryption", SOLE, 1, runbook_encryption },
 	{ "mistake: a premature key", SOLE, 1, mistake_premature_key },
