@@ -3,19 +3,16 @@
 #
 # Agents on the three hosts of topology.sh. Sourced, in the guest.
 
+. selftests/lib/selftest.bash
+
 at() { local i=$1 && shift && nsenter "--net=/run/netns/bench$i" "$@"; }
 
 # await SECONDS COMMAND...: poll it.
 await() {
-	local end=$((SECONDS + $1))
-	shift
-	until "$@" >/run/awaited 2>&1; do
-		[ $SECONDS -lt $end ] || {
-			cat /run/agents /run/awaited >&2
-			return 1
-		}
-		sleep 0.2
-	done
+	retry "$@" >/run/awaited 2>&1 && return 0
+	cat /run/agents >&2
+	tail /run/awaited >&2
+	return 1
 }
 
 at_highest_level() {

@@ -20,7 +20,9 @@ set -euo pipefail
 cluster=scripts/cluster
 run=${PAXOS_RUN:-/run/paxos-cluster}
 PATH=$PWD/build:$PWD/build/net:$PATH
+. selftests/lib/selftest.bash
 
+POLL=50
 VALUE=8192
 PER_MIB=$((1048576 / VALUE))
 PATIENCE=${PATIENCE:-60}	# seconds of the guest's clock
@@ -30,13 +32,7 @@ field() { grep -o "\"$1\":[^,}]*" | sed -n '1s/.*://p'; }
 state() { { on "$1" paxosctl -j status 1 || true; } | field "$2"; }
 mib() { echo $((($1 + 524288) >> 20)); }
 ms() { echo $((${EPOCHREALTIME/./} / 1000)); }
-await() {
-	local end=$((SECONDS + PATIENCE))
-	until "$@" >/run/awaited 2>&1; do
-		[ $SECONDS -lt $end ] || return 1
-		sleep 0.05
-	done
-}
+await() { retry "$PATIENCE" "$@" >/run/awaited 2>&1; }
 
 # begin STORE [OPTION...]: one member. Keys will take half of its store, and history
 # most of the rest.

@@ -16,16 +16,10 @@ set -euo pipefail
 cluster=scripts/cluster
 run=${PAXOS_RUN:-/run/paxos-cluster}
 PATH=$PWD/build:$PWD/build/net:$PATH
+. selftests/lib/selftest.bash
 
 on() { $cluster exec "$@"; }
 state() { on "$1" paxosctl -j status -g 1 | grep -o "\"$2\":[^,}]*" | head -n 1; }
-await() {
-	local end=$((SECONDS + 300))
-	until "$@"; do
-		[ $SECONDS -lt $end ] || { echo "transfer: $* never" >&2 && exit 1; }
-		sleep 0.2
-	done
-}
 leads() { [ "$(state 3 leader)" = '"leader":1' ]; }
 is_away() { [ "$(state 3 transfer_from)" = '"transfer_from":null' ]; }
 brings() { ! is_away; }
@@ -93,20 +87,20 @@ for rate; do
 	disks
 	$cluster start 1 2 3
 	on 1 paxosctl campaign -w >&2
-	await leads
+	retry 300 leads
 	$cluster kill 3
 	on 1 burst -n 40000 -o 64 -l 2000 -t 60000 -r 60000 away | grep -c chosen >&2
-	await is_quick
+	retry 300 is_quick
 	proposals 250 | phase "$rate" away
 	$cluster start 3
-	await brings
+	retry 300 brings
 	while brings; do
 		proposals 20 >>"/run/during-$rate"
 	done
 	# The kernel fetches the last LogSize slots itself, whatever the rate.
 	head -n -40 "/run/during-$rate" | phase "$rate" during
 	tail -n 40 "/run/during-$rate" | phase "$rate" end
-	await is_level
+	retry 300 is_level
 	sleep 2
 	proposals 250 | phase "$rate" level
 	$cluster down >&2

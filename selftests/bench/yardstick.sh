@@ -3,18 +3,16 @@
 #
 # What zookeeper/yardstick.sh and consul/yardstick.sh share. Sourced.
 
+. selftests/lib/selftest.bash
+
 # On a disk, which /tmp may not be.
 work=$(mktemp -d -p build)
 servers=()
 trap 'kill "${servers[@]}"; wait; rm -r "$work"' EXIT
 ip link set lo up
 
-await() {
-	until "$@" 2>"$work/awaited"; do
-		[ $SECONDS -lt 120 ] || { cat "$work/log" >&2 && exit 1; }
-		sleep 0.2
-	done
-}
+# All servers must be up two minutes after the start.
+await() { retry $((120 - SECONDS)) "$@" 2>"$work/awaited" || { cat "$work/log" >&2; exit 1; }; }
 
 start_fake() {
 	build/fake/paxos-fake "$work" >>"$work/log" 2>&1 &

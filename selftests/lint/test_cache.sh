@@ -4,6 +4,7 @@
 # scripts/static reuses a pass only on request, and only for the same files.
 
 set -euo pipefail
+. selftests/lib/selftest.bash
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work"/{scripts,agent,uapi,kmod}
@@ -14,8 +15,7 @@ export XDG_CACHE_HOME=$work/cache PAXOS_STATIC_CACHE=1
 # expect NAME PATTERN
 expect() {
 	scripts/static cppcheck >said || true
-	grep -q "$2" said || printf 'not '
-	echo "ok - $1"
+	tap_check "$1" grep -q "$2" said
 }
 
 printf '%s\n' '#include "size.h"' 'int array[SIZE];' 'int get(void) { return array[1]; }' >agent/a.c
@@ -26,3 +26,4 @@ PAXOS_STATIC_CACHE='' expect 'but only on request' '^ok .*)$'
 echo '#define SIZE 1' >uapi/size.h
 expect 'a changed header is noticed' '^not ok '
 expect 'a failure is not taken for a pass' '^not ok '
+tap_end

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: GPL-2.0
 """errexit.py reports exactly the lines that are marked as inert. Prints TAP."""
 import sys
+from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import selftest
 from errexit import Script
 
 CASES = {
@@ -58,18 +61,11 @@ CASES = {
         "f() {\n\ta\n\n\tb\n}\ng() {\n\t! a # inert\n\tb\n}\nh() {\n\ta && b # inert\n\tc\n}\n",
 }
 
-
-def main() -> bool:
-    failed = False
-    print(f"1..{len(CASES)}")
-    for number, (name, source) in enumerate(CASES.items(), 1):
-        expected = [n for n, line in enumerate(source.splitlines(), 1) if line.endswith("# inert")]
-        found = [line for line, _ in Script(source.encode()).findings()]
-        if found != expected:
-            print(f"# found lines {found}, expected {expected}")
-            failed = True
-        print("ok" if found == expected else "not ok", number, name)
-    return failed
-
-
-sys.exit(main())
+selftest.plan(len(CASES))
+for name, source in CASES.items():
+    expected = [n for n, line in enumerate(source.splitlines(), 1) if line.endswith("# inert")]
+    found = [line for line, _ in Script(source.encode()).findings()]
+    if found != expected:
+        selftest.comment(f"found lines {found}, expected {expected}")
+    selftest.report(found == expected, name)
+selftest.finish()

@@ -16,7 +16,7 @@ $(shell mkdir -p $(OUTPUT))
 # Those that are left out need the whole tree.
 TEST_PROGS := $(filter-out lib.sh address.sh chaos.sh fake.sh released_% volume%,$(wildcard *.sh))
 TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash acknowledged.awk \
-	complaints.awk $(ROOT)/scripts/cluster \
+	complaints.awk $(ROOT)/scripts/cluster $(ROOT)/selftests/lib/selftest.bash \
 	$(ROOT)/selftests/cluster/released
 TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
 	linearizable storing plocking

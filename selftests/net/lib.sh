@@ -19,6 +19,10 @@ PATH=$top/build:$top/build/net:$here:$PATH:/usr/sbin:/sbin
 cluster=$top/scripts/cluster
 # Beside the tests where the kernel's runner installed them.
 [ -x "$cluster" ] || cluster=$here/cluster
+selftest=$top/selftests/lib/selftest.bash
+[ -e "$selftest" ] || selftest=$here/selftest.bash
+# shellcheck source=selftests/lib/selftest.bash
+. "$selftest" || exit
 # Tests of the packages have no programs from this directory.
 enter=$(type -P enter) || enter=nsenter
 # It stands in for the paxosctl of this build, so only while PATH is unchanged.
@@ -29,7 +33,7 @@ export PAXOS_RUN=${PAXOS_RUN:-/run/paxos-cluster}
 SKIP=4		# the kernel's number for it
 PATIENCE=${PAXOS_PATIENCE:-180}	# seconds that a condition may take; only failures take so long
 export PAXOS_PATIENCE=$PATIENCE
-POLL=50		# ms between two looks at it, doubling up to 400
+POLL=50 POLL_MAX=400
 SEED=${PAXOS_SEED:-1}
 slow=${PAXOS_SLOW:-}
 [[ ${PAXOS_KERNEL-} != *-kasan ]] || slow=1
@@ -206,29 +210,6 @@ counter() {
 log_of() { quietly_on "$1" paxosctl log -g 1; }
 
 # --- Waiting ----------------------------------------------------------------
-
-# nap MS: sleep without starting a process.
-nap() {
-	local seconds
-	[ "$1" -ne 0 ] || return 0	# read -t 0 only polls
-	printf -v seconds %d.%03d $(($1 / 1000)) $(($1 % 1000))
-	read -rt "$seconds" <>"$work/silence" || [ $? -gt 128 ]
-}
-
-# until_true COMMAND...: poll it; PATIENCE is the bound.
-until_true() {
-	local end=$((SECONDS + PATIENCE)) poll=$POLL
-	echo "+ until_true $*" >&2
-	until "$@" 2>"$work/poll"; do
-		if [ $SECONDS -ge $end ]; then
-			cat "$work/poll" >&2
-			wrong "not within $PATIENCE s: $*"
-			return
-		fi
-		nap "$poll"
-		[ "$poll" -ge 400 ] || poll=$((poll * 2))
-	done
-}
 
 # is I NAME VALUE: so says the status of host I.
 is() {
@@ -413,7 +394,7 @@ adapt_pattern() {
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/paxos-net.XXXXXX")
 : >"$work/counts"
-mkfifo "$work/silence"
+mkfifo "$work/silence"	# for nap
 # undo COMMAND: at the end of the file, the last one first.
 undo() { echo "$*" >>"$work/undo"; }
 

@@ -8,6 +8,7 @@
 
 set -u
 cd "${BASH_SOURCE[0]%/*}/../.." || exit
+. selftests/lib/selftest.bash
 work=$(mktemp -d "${TMPDIR:-/tmp}/paxos-crash.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 ulimit -c 0
@@ -17,11 +18,11 @@ expect() {
 	local pattern
 	for pattern in "${@:2}"; do
 		grep -q "$pattern" "$work/out" && continue
-		sed 's/^/# /' "$work/out"
-		echo "not ok - $1: no '$pattern'"
+		tap_comment "$work/out"
+		tap_fail "$1: no '$pattern'"
 		return
 	done
-	echo "ok - $1"
+	tap_pass "$1"
 }
 
 cat >"$work/manifest" <<END
@@ -58,3 +59,4 @@ scripts/vm --as-built --virtual 2 --no-memcg "$@" -- bash -c '
 echo "status $?" >>"$work/out"
 expect 'an agent that crashes fails its namespace test' 'killed: 0' 'not ok .*ABRT.sh.*signal 6'
 expect 'a guest reports a crash although it loses its power' 'Comm: paxosd' '^status 70'
+tap_end

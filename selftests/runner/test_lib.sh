@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# The helpers of ../net/lib.sh, without a kernel: none of them turns a failure into
+# The helpers of ../net/lib.sh and ../lib, without a kernel: none of them turns a failure into
 # a pass, or a race into a failure.
 # shellcheck disable=SC2317	# called by name
 
@@ -97,10 +97,33 @@ an_agent_may_exit_just_before_it_is_killed() {
 	[ ! -e /proc/$agent ]
 }
 
+is_attempt() {
+	echo "attempt $((++attempts))" >&2
+	[ "$attempts" -eq "$1" ]
+}
+
+waiting_ends_with_success_or_with_the_patience() {
+	local attempts=0
+	until_true is_attempt 3
+	[ $attempts -eq 3 ]
+	PATIENCE=0 not until_true is_attempt 5 2>"$work/said"
+	grep -x 'attempt 4' "$work/said"
+}
+
+tap_end_needs_a_verdict_and_no_failure() {
+	not tap_end
+	tap_check first true
+	tap_end
+	tap_check second false >"$work/said"
+	grep -x 'not ok 2 second' "$work/said"
+	not tap_end
+}
+
 failed=0 number=0
 for name in only_skip_skips predicates_follow_the_status \
 	no_predicate_holds_if_paxosctl_fails a_missing_command_is_no_refusal \
-	a_crash_is_no_refusal an_agent_may_exit_just_before_it_is_killed; do
+	a_crash_is_no_refusal an_agent_may_exit_just_before_it_is_killed \
+	waiting_ends_with_success_or_with_the_patience tap_end_needs_a_verdict_and_no_failure; do
 	run_one $name $((++number))
 done
 [ $failed -eq 0 ]

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env -S python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """The runner, with small manifests: nothing passes that did not run and pass."""
 
@@ -8,8 +8,10 @@ import signal
 import subprocess
 import sys
 import tempfile
-import traceback
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import selftest
 
 MAIN = Path(__file__).resolve().with_name("main.py")
 
@@ -359,15 +361,23 @@ def test_a_malformed_manifest_is_refused():
     expect("[s]\nrun = true\n", 64, None, says="needs tests")
 
 
-failed = False
-for number, name in enumerate([n for n in globals() if n.startswith("test_")], 1):
-    verdict = "ok"
+def test_the_python_library_reports_a_time_out_as_a_failure():
+    done = subprocess.run([sys.executable, "-Bc", """from selftest import run_tests, until
+def test_is_late(): until(bool, 0)
+def is_fine(): assert until(lambda: 7, 0) == 7
+run_tests([test_is_late, is_fine])"""], cwd=Path(selftest.__file__).parent, text=True,
+                          capture_output=True)
+    lines = [line for line in done.stdout.splitlines() if not line.startswith("# ")]
+    # Not an assertion: if the library hid failures, it would hide this one.
+    if (done.returncode, lines) != (1, ["1..2", "not ok 1 is late", "ok 2 is fine"]):
+        sys.exit(done.stdout + done.stderr)
+
+
+def run_in_directory(test):
     with tempfile.TemporaryDirectory() as directory:
         os.chdir(directory)
-        try:
-            globals()[name]()
-        except AssertionError:
-            print("# " + traceback.format_exc().replace("\n", "\n# "))
-            verdict, failed = "not ok", True
-    print(verdict, number, name.removeprefix("test_").replace("_", " "))
-sys.exit(failed)
+        test()
+
+
+selftest.run_tests([test for name, test in globals().items() if name.startswith("test_")],
+                   run_in_directory)

@@ -18,6 +18,9 @@ import sys
 import yaml
 
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
+sys.path.append(os.path.join(TOP, "selftests/lib"))
+import selftest
+
 HEADER = "uapi/linux/paxos.h"
 SPEC = "uapi/paxos.yaml"
 KERNEL = "kmod/netlink/*.c"
@@ -581,38 +584,30 @@ def read(paths):
             {path: open(path).read() for path in sorted(glob.glob(kernel))})
 
 
+def report(name, complaints):
+    selftest.comment("\n".join(complaints))
+    selftest.report(not complaints, f"uapi: {name}")
+
+
 def main():
     global PREFIX
     os.chdir(TOP)
-    failed = 0
 
     for PREFIX, *paths in FAMILIES:
         for subject, complaints in compare(*read(paths)).items():
-            print(f"{'not ok' if complaints else 'ok'} uapi: "
-                  f"{PREFIX.lower()}: {subject}")
-            for complaint in complaints:
-                print(f"#   {complaint}")
-            failed += bool(complaints)
+            report(f"{PREFIX.lower()}: {subject}", complaints)
         names = Header(read(paths)[0]).names
         complaints = renumbered(names, released(PREFIX))
         if not renumbered({}, released(PREFIX)):
             complaints.append("released.txt has nothing of it")
-        print(f"{'not ok' if complaints else 'ok'} uapi: "
-              f"{PREFIX.lower()}: as released")
-        for complaint in complaints:
-            print(f"#   {complaint}")
-        failed += bool(complaints)
+        report(f"{PREFIX.lower()}: as released", complaints)
     # It is made with what is above.
     from tables import complaints as outdated
-    complaints = outdated()
-    print(f"{'not ok' if complaints else 'ok'} uapi: tables of the tests")
-    for complaint in complaints:
-        print(f"#   {complaint}")
-    failed += bool(complaints)
+    report("tables of the tests", outdated())
     PREFIX, *paths = FAMILIES[0]
     header, spec, sources = read(paths)
-    if "--compare" in sys.argv[1:] or failed:
-        return failed != 0
+    if "--compare" in sys.argv[1:] or not all(selftest.verdicts):
+        selftest.finish()
 
     for path, pattern, replacement, word in MUTATIONS:
         count, changed = mutate(path, pattern, replacement, header, spec,
@@ -626,12 +621,11 @@ def main():
             problem = f"no complaint names {word}: {complaints}"
         else:
             continue
-        print(f"not ok uapi: self-test: {path}: {pattern!r}: {problem}")
-        failed += 1
-    if not failed:
-        print(f"ok uapi: self-test: {len(MUTATIONS)} disagreements were found")
-    return failed != 0
+        selftest.report(False, f"uapi: self-test: {path}: {pattern!r}: {problem}")
+    if all(selftest.verdicts):
+        selftest.report(True, f"uapi: self-test: {len(MUTATIONS)} disagreements were found")
+    selftest.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

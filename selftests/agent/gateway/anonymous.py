@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
 """Clients that never log in must not keep others out of paxos-etcd, on the fake kernel."""
 import base64
@@ -13,7 +13,10 @@ import struct
 import subprocess
 import sys
 import tempfile
-import traceback
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
+import selftest
 
 CONNECTIONS = 4096
 PATIENCE = 120
@@ -184,17 +187,12 @@ def run(test, work):
     test()
 
 
+def run_in_directory(test):
+    with tempfile.TemporaryDirectory() as directory, cleanup:
+        run(test, directory)
+
+
+cleanup = contextlib.ExitStack()
 most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
 resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-failed = 0
-print(f"1..{len(TESTS)}")
-for number, test in enumerate(TESTS, 1):
-    verdict = "ok"
-    try:
-        with tempfile.TemporaryDirectory() as directory, contextlib.ExitStack() as cleanup:
-            run(test, directory)
-    except Exception:
-        print("# " + traceback.format_exc().replace("\n", "\n# "))
-        verdict, failed = "not ok", 1
-    print(verdict, number, test.__name__.replace("_", " "), flush=True)
-sys.exit(failed)
+selftest.run_tests(TESTS, run_in_directory)

@@ -13,13 +13,15 @@ import struct
 import subprocess
 import sys
 import tempfile
-import traceback
 import urllib.error
 import urllib.request
+from pathlib import Path
 
 import grpc
 from etcd3 import etcdrpc
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
+import selftest
 from ports import free_port
 
 MIB = 1 << 20
@@ -261,21 +263,13 @@ TESTS = (lists_of_every_shape_match_a_model, a_large_range_takes_little_memory,
          responses_that_another_thread_encodes_are_whole)
 if LARGE >= 2048:
     TESTS += (a_range_that_is_too_large_names_its_limit,)
-started, failed = [], 0
-print(f"1..{len(TESTS)}\n# PAXOS_SEED={SEED}")
+started = []
+print(f"# PAXOS_SEED={SEED}")
 with tempfile.TemporaryDirectory() as directory:
     try:
         start(directory)
-        for number, test in enumerate(TESTS, 1):
-            verdict = "ok"
-            try:
-                test()
-            except Exception:
-                print("# " + traceback.format_exc().replace("\n", "\n# "))
-                verdict, failed = "not ok", 1
-            print(verdict, number, test.__name__.replace("_", " "), flush=True)
+        selftest.run_tests(TESTS)
     finally:
         for process in reversed(started):
             process.kill()
             process.wait()
-sys.exit(failed)

@@ -8,12 +8,13 @@ import os
 import random
 import sys
 import tempfile
-import time
-import traceback
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any, TypeVar
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
+import selftest
 from launch import PATIENCE, Server
 
 SEED = int(os.environ.get("PAXOS_SEED") or 1)
@@ -27,11 +28,7 @@ draw = random.Random(SEED)
 
 
 def until(condition: Callable[[], Result | None]) -> Result:
-    deadline = time.monotonic() + PATIENCE
-    while not (result := condition()):
-        assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.02)
-    return result
+    return selftest.until(condition, PATIENCE)
 
 
 def together(*jobs: Callable[[], Result]) -> list[Result]:
@@ -44,7 +41,7 @@ def equal(got: object, expected: object) -> None:
     assert got == expected, f"got {repr(got)[:1000]}, expected {repr(expected)[:1000]}"
 
 
-def run(test: Callable[[], None]) -> None:
+def run(test: selftest.Test) -> None:
     draw.seed(SEED)
     started.clear()
     with cleanup:
@@ -61,14 +58,5 @@ def run(test: Callable[[], None]) -> None:
 def main(names: Mapping[str, Any]) -> None:
     tests = [test for name, test in names.items() if name.startswith("test_") and
              any(word in name for word in sys.argv[1:] or [""])]
-    failed = False
-    print(f"1..{len(tests)}\n# PAXOS_SEED={SEED}")
-    for number, test in enumerate(tests, 1):
-        verdict = "ok"
-        try:
-            run(test)
-        except Exception:
-            print("# " + traceback.format_exc().strip().replace("\n", "\n# "))
-            verdict, failed = "not ok", True
-        print(verdict, number, test.__name__[5:].replace("_", " "), flush=True)
-    sys.exit(failed)
+    print(f"# PAXOS_SEED={SEED}")
+    selftest.run_tests(tests, run)

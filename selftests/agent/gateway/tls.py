@@ -15,8 +15,11 @@ import ssl
 import subprocess
 import sys
 import tempfile
-import time
 import traceback
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
+import selftest
 from pki import issue, openssl, read, revocations, write
 from ports import free_port
 
@@ -28,10 +31,7 @@ PAST = "-startdate 20200101000000Z -enddate 20200102000000Z"
 
 
 def until(condition):
-    end = time.monotonic() + PATIENCE
-    while not condition():
-        assert time.monotonic() < end, "timed out"
-        time.sleep(0.02)
+    selftest.until(condition, PATIENCE)
 
 
 def configure(files, more=""):
@@ -372,21 +372,17 @@ def main():
     issue("alice", "client", "ca")
     issue("bob", "client", "ca")
     tests = [(name, test) for name, test in globals().items() if name.startswith("test_")]
-    failed = False
-    for number, (name, test) in enumerate(tests, 1):
+    for name, test in tests:
         write("log", "")
         try:
             skip = test()
-            print(f"ok {number} - {name}" + (f" # SKIP {skip}" if skip else ""))
+            selftest.report(True, name + (f" # SKIP {skip}" if skip else ""))
         except Exception:
-            failed = True
-            print(f"not ok {number} - {name}")
-            for line in (traceback.format_exc() + read("log")).splitlines():
-                print("#", line)
-    print(f"1..{len(tests)}")
-    return failed
+            selftest.comment(read("log") + traceback.format_exc())
+            selftest.report(False, name)
+    selftest.finish()
 
 
 with tempfile.TemporaryDirectory(prefix="paxos-tls.") as work:
     os.chdir(work)
-    sys.exit(main())
+    main()

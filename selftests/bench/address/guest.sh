@@ -7,7 +7,7 @@
 set -euo pipefail
 traffic=build/selftests/bench/address/traffic
 addresses=([4]=10.77.0.50/24 [6]=fd77::50/64)
-number=0 status=0
+. selftests/lib/selftest.bash
 
 ip link set lo up
 for family in 4 6; do
@@ -21,11 +21,11 @@ for family in 4 6; do
 		wait
 		sleep 1
 		rmmod paxos_address
-		verdict=ok
-		((with * 100 <= without * 102)) || verdict='not ok' status=1
-		echo "$verdict $((++number)) $protocol over IPv$family on $(uname -r) takes $with" \
+		verdict=tap_pass
+		((with * 100 <= without * 102)) || verdict=tap_fail
+		$verdict "$protocol over IPv$family on $(uname -r) takes $with" \
 			"instructions, and $without without the filter:" \
 			"$(awk "BEGIN { printf \"%+.1f\", 100 * $with / $without - 100 }") %"
 	done
 done
-exit $status
+tap_end

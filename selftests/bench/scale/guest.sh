@@ -15,16 +15,11 @@
 
 set -euo pipefail
 PATH=$PWD/build:$PWD/build/net:$PATH
+. selftests/lib/selftest.bash
 . selftests/net/device.bash
 
 on() { nsenter "--net=/run/netns/paxos-$1" "${@:2}"; }
-await() {
-	local end=$((SECONDS + 3600))
-	until "$@" >/run/awaited 2>&1; do
-		[ $SECONDS -lt $end ] || { cat /run/awaited >&2 && return 1; }
-		sleep 0.2
-	done
-}
+await() { retry 3600 "$@" >/run/awaited 2>&1 || { tail /run/awaited >&2; return 1; }; }
 field() { grep -o "\"$1\":[0-9]*" | sed -n '1s/.*://p'; }
 taken() { awk '/^(SUnreclaim|VmallocUsed):/ { sum += $2 } END { print sum * 1024 }' /proc/meminfo; }
 available() { awk '$1 == "MemAvailable:" { print int($2 / 1024) }' /proc/meminfo; }

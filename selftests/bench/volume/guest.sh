@@ -8,7 +8,7 @@ set -euo pipefail
 umask 077
 PATH=$PWD/build:$PATH
 direct=build/selftests/bench/volume/direct
-number=0 status=0
+. selftests/lib/selftest.bash
 
 # The cheapest disks: they take bios, move no data and complete them at once.
 modprobe null_blk nr_devices=2 queue_mode=0 irqmode=0 gb=1
@@ -25,10 +25,10 @@ timeout 60 scripts/cluster exec 1 paxosctl volume open --wait paxos /dev/nullb1 
 for request in read write; do
 	linear=$($direct $request /dev/mapper/linear)
 	paxos=$($direct $request /dev/mapper/paxos)
-	verdict=ok
-	((paxos * 100 <= linear * 105)) || verdict='not ok' status=1
-	echo "$verdict $((++number)) a $request on $(uname -r) takes $paxos instructions, and" \
+	verdict=tap_pass
+	((paxos * 100 <= linear * 105)) || verdict=tap_fail
+	$verdict "a $request on $(uname -r) takes $paxos instructions, and" \
 		"$linear with dm-linear: $(awk "BEGIN { printf \"%+.1f\", 100 * $paxos / $linear - 100 }") %"
 done
 scripts/cluster exec 1 paxosctl volume close paxos >&2
-exit $status
+tap_end

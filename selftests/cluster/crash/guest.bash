@@ -5,6 +5,12 @@
 # configuration. The script that sources it sets self (1 to 3) and state; CLUSTER and
 # KEY come from its environment.
 
+# shellcheck source=selftests/lib/selftest.bash
+. "${BASH_SOURCE[0]%/*}/../../lib/selftest.bash"
+
+# A guest waits for ever, and shows all errors: `run` has the time-outs.
+until_true() { retry $((1 << 40)) "$@"; }
+
 # The same on both wires of a host.
 address() { echo "10.77.0.$1"; }
 

@@ -24,6 +24,7 @@ mkdir -p "$share"/{selftests/{cluster,net},packages/later,build/deb}
 cp README.md "$share"
 cp -r selftests/cluster/debian "$share/selftests/cluster"
 cp selftests/net/lib.sh "$share/selftests/net"
+cp -r selftests/lib "$share/selftests"
 install -D scripts/cluster "$share/scripts/cluster"
 
 # `make deb` on a fresh system of this release, since each has its own libraries. The tests

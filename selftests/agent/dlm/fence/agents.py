@@ -11,10 +11,11 @@ import socket
 import subprocess
 import sys
 import tempfile
-import traceback
 
 sys.dont_write_bytecode = True
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "lib"))
 import rack  # noqa: E402
+import selftest  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parent
 # Host 2 is called beta, but the second machine is another one.
@@ -137,21 +138,6 @@ def an_unreachable_device_is_not_confirmed():
         expect(ipmilan(deaf.getsockname()[1]), False, "Failed")
 
 
-def run_tests():
-    failed = 0
-    print(f"1..{len(TESTS)}")
-    for number, function in enumerate(TESTS, 1):
-        verdict = "ok"
-        try:
-            function()
-        except AssertionError:
-            print("# " + traceback.format_exc().rstrip().replace("\n", "\n# "))
-            verdict = "not ok"
-            failed += 1
-        print(verdict, number, function.__name__.replace("_", " "))
-    return failed > 0
-
-
 if not __debug__:
     sys.exit("these tests need assertions: unset PYTHONOPTIMIZE")
 agents = subprocess.check_output([HERE / "unpack-agents"], text=True).strip()
@@ -160,4 +146,4 @@ with tempfile.TemporaryDirectory() as work:
         script = pathlib.Path(work, program)
         script.write_text(f'#!/bin/sh\nexec "{HERE}/rack.py" {program} "$@"\n')
         script.chmod(0o700)
-    sys.exit(run_tests())
+    selftest.run_tests(TESTS)

@@ -4,14 +4,17 @@
 # What the tests of this directory share. Each is a function, run in a shell of its own
 # with `set -e`; its name is what it shows.
 
+. selftests/lib/selftest.bash
+
+POLL=100
 PATIENCE=60	# seconds that a condition may take; only failures take so long
 export ETCDCTL_API=3
-: "${work:?}" "${number=0}" "${failed=0}" "${xfailed=0}"
+: "${work:?}" "${xfailed=0}"
 
 say() { echo "# $*" >&2; }
 wrong() { say "$*"; return 1; }
 # xfail REASON: the test has seen its known failure, and no other.
-xfail() { echo "$*" >"$work/xfail-$number"; }
+xfail() { echo "$*" >"$work/xfail"; }
 
 # ctl ARGUMENT...: etcdctl, with the endpoints in $at or with all three.
 all=localhost:20000,localhost:20005,localhost:20010
@@ -57,18 +60,6 @@ grpc_health() {
 	*'02 08 01') echo SERVING ;;
 	*'02 08 02') echo NOT_SERVING ;;
 	esac
-}
-
-until_true() {
-	local end=$((SECONDS + PATIENCE))
-	until "$@" 2>"$work/poll"; do
-		if [ $SECONDS -ge $end ]; then
-			cat "$work/poll" >&2
-			wrong "not within $PATIENCE s: $*"
-			return
-		fi
-		sleep 0.1
-	done
 }
 
 # serve HOST PREFIX [new]: start paxos-etcd there, with an empty store. For "new", see member.
@@ -117,7 +108,7 @@ end_test() {
 check() {
 	local name code
 	for name; do
-		number=$((number + 1))
+		rm -f "$work/xfail"
 		(
 			set -eE -o pipefail
 			trap fault ERR
@@ -125,17 +116,16 @@ check() {
 			"$name"
 		) >"$work/said" 2>&1 </dev/null
 		code=$?
-		if [ $code -eq 0 ] && [ -e "$work/xfail-$number" ]; then
-			echo "ok $number ${name//_/ } # XFAIL $(<"$work/xfail-$number")"
+		if [ $code -eq 0 ] && [ -e "$work/xfail" ]; then
+			tap_pass "${name//_/ } # XFAIL $(<"$work/xfail")"
 			xfailed=$((xfailed + 1))
 			continue
 		elif [ $code -eq 0 ]; then
-			echo "ok $number ${name//_/ }"
+			tap_pass "${name//_/ }"
 			continue
 		fi
 		tail -n 60 "$work/said" | cut -c1-400 | sed 's/^\([^#]\)/# \1/'
-		echo "not ok $number ${name//_/ }"
-		failed=$((failed + 1))
+		tap_fail "${name//_/ }"
 		reasons+=("${name//_/ }")
 	done
 }

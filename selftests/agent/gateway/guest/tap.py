@@ -5,11 +5,12 @@ import signal
 import sys
 import time
 import traceback
+from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[3] / "lib"))
 import hosts
 import local
-
-verdicts = []
+from selftest import report, verdicts
 
 
 def explain(daemons):
@@ -28,16 +29,15 @@ def explain(daemons):
 
 def check(test, *daemons):
     """A failure shows the logs of the hosts, and of these local daemons."""
-    begun = time.monotonic()
+    begun, good = time.monotonic(), True
     try:
         test()
-        verdicts.append(True)
     except Exception:
         explain(daemons)
-        verdicts.append(False)
-    print("ok" if verdicts[-1] else "not ok", len(verdicts), test.__name__.replace("_", " "))
+        good = False
+    report(good, test.__name__.replace("_", " "))
     print(f"# {time.monotonic() - begun:.0f} s")
-    return verdicts[-1]
+    return good
 
 
 @contextlib.contextmanager

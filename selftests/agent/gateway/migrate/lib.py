@@ -8,13 +8,13 @@ import sys
 import tempfile
 import threading
 import time
-import traceback
 from signal import SIGKILL, SIGTERM
 
 import grpc
 from etcd3 import etcdrpc as rpc
 
-sys.path.append("selftests/agent/gateway")
+sys.path += ["selftests/agent/gateway", "selftests/lib"]
+import selftest
 from ports import free_port
 
 PATIENCE = 120
@@ -213,22 +213,18 @@ def meanwhile(server, action):
     return relay(server, b"marker", lambda data: (action(), data)[1])
 
 
+def run_test(test):
+    begun = time.monotonic()
+    try:
+        test()
+    finally:
+        while started:
+            # etcd would wait for its clients; scripts/vm has to clean up.
+            started[-1].send_signal(SIGTERM if started[-1].args[0] == "scripts/vm" else SIGKILL)
+            started.pop().wait()
+        print(f"# {time.monotonic() - begun:.1f} s")
+
+
 def main(tests):
     tests = [test for test in tests if all(word in test.__name__ for word in sys.argv[1:])]
-    failed = 0
-    print(f"1..{len(tests)}")
-    for number, test in enumerate(tests, 1):
-        verdict, begun = "ok", time.monotonic()
-        try:
-            test()
-        except Exception:
-            print("# " + traceback.format_exc()[-4000:].replace("\n", "\n# "))
-            verdict, failed = "not ok", 1
-        finally:
-            while started:
-                # etcd would wait for its clients; scripts/vm has to clean up.
-                started[-1].send_signal(SIGTERM if started[-1].args[0] == "scripts/vm" else SIGKILL)
-                started.pop().wait()
-        print(f"# {time.monotonic() - begun:.1f} s")
-        print(verdict, number, test.__name__.replace("_", " "), flush=True)
-    sys.exit(failed)
+    selftest.run_tests(tests, run_test)

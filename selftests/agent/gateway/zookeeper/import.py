@@ -13,11 +13,13 @@ import socket
 import subprocess
 import sys
 import time
-import traceback
+from pathlib import Path
 
 from puresasl.client import SASLClient
 
+sys.path.append(str(Path(__file__).resolve().parents[3] / "lib"))
 import raw
+import selftest
 from kdc import REALM, Kdc
 from raw import Acl, Connection, Error
 from servers import BUILD, PATIENCE, Gateways, ZooKeeper
@@ -492,27 +494,22 @@ TESTS = (an_export_names_what_zookeeper_refuses_and_notices_writes,
          long_paths_are_imported,
          the_loss_of_zookeeper_leaves_the_import_unfinished)
 
+
+def run_test(test):
+    global cleanup, source, gateways
+    with contextlib.ExitStack() as cleanup:
+        source = connect(zookeeper)
+        do(source, (raw.delete(path) for path in reversed(tree(source))
+                    if path not in ("/", "/zookeeper")))
+        gateways = cleanup.enter_context(Gateways(2, f"SuperDigest = {raw.digest(SUPER)}"))
+        test()
+
+
 if sys.argv[1:] and sys.argv[1].isdigit():
     tests = [a_large_tree_is_imported]
 else:
     tests = [test for test in TESTS if all(word in test.__name__ for word in sys.argv[1:])]
-failed = 0
-print(f"1..{len(tests)}")
 with ZooKeeper(*(f"authProvider.{kind}=org.apache.zookeeper.server.auth.{kind}AuthenticationProvider"
                  for kind in ("SASL", "X509")), properties={
         "zookeeper.DigestAuthenticationProvider.superDigest": raw.digest(SUPER)}) as zookeeper:
-    for number, test in enumerate(tests, 1):
-        verdict = "ok"
-        try:
-            with contextlib.ExitStack() as cleanup:
-                source = connect(zookeeper)
-                do(source, (raw.delete(path) for path in reversed(tree(source))
-                            if path not in ("/", "/zookeeper")))
-                gateways = cleanup.enter_context(
-                    Gateways(2, f"SuperDigest = {raw.digest(SUPER)}"))
-                test()
-        except Exception:
-            print("# " + traceback.format_exc()[-4000:].replace("\n", "\n# "))
-            verdict, failed = "not ok", 1
-        print(verdict, number, test.__name__.replace("_", " "), flush=True)
-sys.exit(failed)
+    selftest.run_tests(tests, run_test)

@@ -11,12 +11,13 @@ import re
 import subprocess
 import sys
 import tempfile
-import time
-import traceback
+from pathlib import Path
 
 import pexpect
 from kazoo.client import KazooClient
 
+sys.path.append(str(Path(__file__).resolve().parents[3] / "lib"))
+import selftest
 from servers import PATIENCE, SMALL_JVM, Gateways
 import pki
 from kdc import REALM, Kdc
@@ -82,10 +83,7 @@ class CliMt(Shell):
 
 
 def gone(path):
-    deadline = time.monotonic() + PATIENCE
-    while other.exists(path):
-        assert time.monotonic() < deadline, f"{path} is still there"
-        time.sleep(0.05)
+    selftest.until(lambda: not other.exists(path), PATIENCE)
 
 
 def zkcli_creates_and_reads_nodes():
@@ -280,9 +278,7 @@ TESTS = (zkcli_creates_and_reads_nodes, zkcli_creates_container_and_ttl_nodes,
          the_c_client_pipelines_large_requests,
          both_keep_their_sessions_and_watches_when_a_gateway_dies)
 tests = [test for test in TESTS if all(word in test.__name__ for word in sys.argv[1:])]
-failed = 0
 logging.disable(logging.WARNING)
-print(f"1..{len(tests)}")
 with contextlib.ExitStack() as cleanup:
     work = cleanup.enter_context(tempfile.TemporaryDirectory())
     os.chdir(work)
@@ -301,12 +297,4 @@ with contextlib.ExitStack() as cleanup:
     other.start(PATIENCE)
     cleanup.callback(other.stop)
     cli = ZkCli(gateways.hosts)
-    for number, test in enumerate(tests, 1):
-        verdict = "ok"
-        try:
-            test()
-        except Exception:
-            print("# " + traceback.format_exc().replace("\n", "\n# "))
-            verdict, failed = "not ok", 1
-        print(verdict, number, test.__name__.replace("_", " "), flush=True)
-sys.exit(failed)
+    selftest.run_tests(tests)

@@ -15,6 +15,8 @@ import dns.message
 import dns.query
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
+sys.path.append(str(Path(__file__).resolve().parents[4] / "lib"))
+import selftest
 from compare import UUID, is_json
 from servers import PATIENCE, SANITIZED, Agent, Consul, Gateways, Response, exchange, isolate
 from testing import SEED, cleanup, draw
@@ -277,10 +279,9 @@ def main() -> None:
         with cleanup:
             verdicts[f"with the default {default}, tokens may do the same"] = run(default, rounds)
     verdicts["each area allowed and refused something"] = all(seen[each] for each in EXPECTED)
-    print(f"1..{len(verdicts)}")
-    for number, (name, good) in enumerate(verdicts.items(), 1):
-        print("ok" if good else "not ok", number, name)
-    sys.exit(not all(verdicts.values()))
+    for name, good in verdicts.items():
+        selftest.report(good, name)
+    selftest.finish()
 
 
 main()

@@ -8,9 +8,11 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
+sys.path.append(str(Path(__file__).resolve().parents[4] / "lib"))
 import known
 import malformed
 import outcomes
+import selftest
 from call import Call
 from compare import Comparison, Mismatch
 from generate import NODE, Round
@@ -116,10 +118,9 @@ def main() -> None:
             verdicts = {f"only Consul accepts {call.kind}": refused(consul, gateways[0], call)
                         for call in known.REFUSED}
             verdicts |= run(consul, gateways, options.requests // ROUND)
-    print(f"1..{len(verdicts)}")
-    for number, (name, good) in enumerate(verdicts.items(), 1):
-        print("ok" if good else "not ok", number, name)
-    sys.exit(not all(verdicts.values()))
+    for name, good in verdicts.items():
+        selftest.report(good, name)
+    selftest.finish()
 
 
 main()

@@ -17,12 +17,12 @@ from pathlib import Path
 import pytest
 
 HERE = Path(__file__).resolve().parent
-sys.path += [str(HERE.parents[1] / "guest"), str(HERE.parent)]
+sys.path += [str(HERE.parents[1] / "guest"), str(HERE.parent), str(HERE.parents[3] / "lib")]
 import fixtures
 import guest
 import tap
+from selftest import comment, finish, report
 from servers import isolate
-from tap import verdicts
 
 RECORD = HERE / "recorded"
 
@@ -63,10 +63,6 @@ def rows(path: Path, separator: str) -> list[list[str]]:
             if line and not line.startswith("#")]
 
 
-def comment(text: str) -> None:
-    print("".join(f"# {line}\n" for line in text.splitlines()), end="")
-
-
 def record(tests: Path) -> None:
     results = run(tests, fixtures.OnConsul(), lambda name: True)
     comment("\n".join(filter(None, results.details.values())))
@@ -96,10 +92,9 @@ def check(tests: Path, servers: object, words: list[str], label: str = "") -> No
                 claim = f" is refused: {reason}"
                 good = outcome == "failed" and any(
                     line.startswith("E ") and error in line for line in details.splitlines())
-        verdicts.append(good)
         if not good:
             comment(f"{outcome}\n{details}")
-        print("ok" if good else "not ok", len(verdicts), label + name + claim, flush=True)
+        report(good, label + name + claim)
 
 
 def check_in_guest(tests: Path, kernel: str, words: list[str]) -> None:
@@ -129,8 +124,7 @@ def main() -> None:
         check_in_guest(tests, options.kernel, options.word)
     else:
         check(tests, fixtures.OnConsul() if options.consul else fixtures.OnGateway(), options.word)
-        print(f"1..{len(verdicts)}")
-        sys.exit(not all(verdicts))
+        finish()
 
 
 main()

@@ -12,7 +12,9 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[1]))
+sys.path.append(str(Path(__file__).resolve().parents[4] / "lib"))
 import raw
+import selftest
 from compare import Mismatch
 from generate import SUPER
 from rounds import Rounds
@@ -56,17 +58,12 @@ def compare(rounds, seed, requests):
     return True
 
 
-def verdict(number, passed, name):
-    print(f"{'ok' if passed else 'not ok'} {number} {name}", flush=True)
-    return passed
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("requests", type=int, nargs="?", default=40000)
     requests = parser.parse_args().requests
     seed = int(os.environ.get("PAXOS_SEED") or "1", 0)
-    print("1..2")
+    selftest.plan(2)
     say(f"PAXOS_SEED={seed}")
     # Neither server removes containers and TTL nodes in its first hour.
     with (Gateways(3, f"SuperDigest = {raw.digest(SUPER)}", f"MaxSessionTimeout = {TIMEOUT}ms",
@@ -80,13 +77,13 @@ def main():
               "org.slf4j.simpleLogger.defaultLogLevel": "off"}) as zookeeper):
         rounds = Rounds(random.Random(seed), zookeeper, list(gateways))
         equal = compare(rounds, seed, requests)
-    passed = [verdict(1, equal, "answers and events are ZooKeeper's")]
+    selftest.report(equal, "answers and events are ZooKeeper's")
     missing = rounds.outcomes.missing()
     if equal and missing:
         say("never seen: " + "; ".join(missing))
-    passed.append(verdict(2, not missing, "every expected outcome occurred"))
-    return not all(passed)
+    selftest.report(not missing, "every expected outcome occurred")
+    selftest.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

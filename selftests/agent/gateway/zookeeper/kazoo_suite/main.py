@@ -13,11 +13,12 @@ from pathlib import Path
 
 from kazoo.version import __version__ as VERSION
 
+sys.path.append(str(Path(__file__).resolve().parents[4] / "lib"))
 import clusters
 import guest
 import tap
+from selftest import comment, finish, report
 from shards import TIGHT, Result, Shards
-from tap import verdicts
 
 HERE = Path(__file__).parent
 RECORD = HERE / f"recorded-{VERSION}"
@@ -27,10 +28,6 @@ SHARDS = 12
 def rows(path: Path, separator: str) -> list[list[str]]:
     return [line.split(separator) for line in path.read_text().splitlines()
             if line and not line.startswith("#")]
-
-
-def comment(text: str) -> None:
-    print("".join(f"# {line}\n" for line in text.splitlines()), end="", flush=True)
 
 
 def record() -> None:
@@ -67,11 +64,9 @@ def check(shards: Callable[..., Shards], refused: dict[str, list[str]],
                 for line in details.splitlines())
             directive = f" # XFAIL {reason}" if good else ""
             details += f"\nIt is listed as refused, and should fail with {error}."
-        verdicts.append(good)
         if not good:
             comment(f"{result.outcome}\n{details}")
-        print("ok" if good else "not ok", len(verdicts), label + result.name + directive,
-              flush=True)
+        report(good, label + result.name + directive)
 
     missing = set(filter(wanted, recorded))
     shards(wanted=wanted, report=judge).run()
@@ -104,8 +99,7 @@ def main(options: argparse.Namespace) -> None:
         check(partial(Shards, 1, servers=clusters.zookeepers), {}, chosen)
     else:
         check(partial(Shards, SHARDS, servers=clusters.gateways), refused, chosen)
-    print(f"1..{len(verdicts)}")
-    sys.exit(not (verdicts and all(verdicts)))
+    finish()
 
 
 parser = argparse.ArgumentParser(prog="run", description=__doc__)
