@@ -17,12 +17,12 @@ SYSTEM_LIFE := $(filter-out $(SYSTEM_CLIENT), \
 	$(call system_objects,$(wildcard $(SYSTEM)/life/*.c $(SYSTEM)/holder/*.c) $(LINEAR_SOURCES)))
 SYSTEM_SCENARIOS := $(call system_objects,$(wildcard $(SYSTEM)/scenario/*.c))
 # The modules of kmod/ that modprobe loads. Each has a header in kernel/, and a line in kernel/boot.c.
-SYSTEM_LOADABLE := address
+SYSTEM_LOADABLE := address dm
 SYSTEM_MODULES := $(filter-out $(KV_SOURCES),$(wildcard $(addsuffix /*.c,kmod \
 	$(addprefix kmod/,base group consumer net netlink kv kv/* $(SYSTEM_LOADABLE)))))
 SYSTEM_KERNEL := $(call system_objects,$(SYSTEM_MODULES) $(wildcard $(SYSTEM)/kernel/*.c))
 SYSTEM_IMAGES := $(addprefix $(SYSTEM_B)/,kernel.so paxosd.so paxosctl.so client.so \
-	paxos-failover.so)
+	paxos-dlm.so paxos-failover.so)
 
 $(SYSTEM_B)/%.o: %.c Makefile $(SYSTEM)/rules.mk
 	$(call compile,$(SYSTEM_FLAGS))
@@ -32,6 +32,7 @@ $(SYSTEM_B)/%.o: %.c Makefile $(SYSTEM)/rules.mk
 $(SYSTEM_B)/agent/%.o: SYSTEM_FLAGS += -D__thread= -D_Thread_local=
 $(SYSTEM_B)/agent/paxosd/%.o: MORE_CFLAGS = $(PAXOSD_CFLAGS)
 $(SYSTEM_B)/agent/paxosctl/%.o: MORE_CFLAGS = $(PAXOSCTL_CFLAGS)
+$(call system_objects,agent/dlm/hypervisor): MORE_CFLAGS = -I$(SYSTEM)/machine
 $(call system_objects,agent/snapshot/configuration agent/paxosd/offline/first_entry \
 	agent/paxosctl/log/store_entry): BASE_CFLAGS += $(CORE_INCLUDES)
 $(SYSTEM_B)/kmod/%.o: BASE_CFLAGS = $(CORE_CFLAGS)
@@ -81,6 +82,8 @@ $(SYSTEM_B)/paxosd.so: $(call system_objects,$(filter-out $(LIB),$(PAXOSD_SOURCE
 	$(call system_image,$(PAXOSD_LIBS))
 $(SYSTEM_B)/paxosctl.so: $(call system_objects,$(filter-out $(LIB),$(PAXOSCTL_SOURCES)) $(SYSTEM_LIB))
 	$(call system_image,$(PAXOSCTL_LIBS))
+$(SYSTEM_B)/paxos-dlm.so: $(call system_objects,$(filter-out $(LIB),$(DLM_SOURCES)) $(SYSTEM_LIB))
+	$(call system_image,$(DLM_LIBS))
 $(SYSTEM_B)/paxos-failover.so: $(call system_objects,$(filter-out $(LIB),$(FAILOVER_SOURCES)) $(SYSTEM_LIB))
 	$(call system_image,$(FAILOVER_LIBS))
 $(SYSTEM_B)/client.so: $(SYSTEM_CLIENT)

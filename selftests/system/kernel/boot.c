@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* paxos.ko is loaded at boot, paxos_kv.ko when its family is first asked for, and others by modprobe. */
 
+#include "drivers.h"
+
 int paxos_module_init(void);
 int paxos_kv_module_init(void);
 int address_module_init(void);
+int dm_module_init(void);
 
 bool kernel_lacks_cipher;
 struct new_utsname kernel_name;
@@ -16,6 +19,7 @@ static struct module {
 	{ "paxos", NULL, paxos_module_init },
 	{ "paxos_kv", NULL, paxos_kv_module_init },
 	{ "paxos_address", "paxos_kv", address_module_init },
+	{ "dm_paxos", "paxos_kv", dm_module_init },
 };
 
 static void module_load(struct module *module)
@@ -55,6 +59,8 @@ static void kernel_boot(void)
 	snprintf(kernel_name.nodename, sizeof(kernel_name.nodename), "host%u", this_host->number);
 	address_changed(this_host->address);
 	system_dfl_wq = workqueue_new(0);
+	watchdog_probe();
+	sd_probe();
 	module_load(modules);
 }
 

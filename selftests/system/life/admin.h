@@ -35,6 +35,8 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @damaged_in: the boot of its host in which its files were last damaged
  * @troubled: until when its agent has a reason to exit with 1
  * @held: until when its agent may be unable to exit: it is stopped, or waits for its disk
+ * @renumbered: it has a new address, and the runbook for that has not ended
+ * @miskeyed: since when its file has a premature key; 0: it has none
  * @journal: if set, it gets all that its agents log
  * @repair_error: why its agent last could not repair the log
  */
@@ -45,7 +47,8 @@ struct node {
 	bool busy, wounded, off, enabled, active, refused, begins_late, lost_end;
 	bool lost_heard, former, installed;
 	bool started_over, renewed, skipped;
-	uint64_t troubled, held;
+	bool renumbered;
+	uint64_t troubled, held, miskeyed;
 	struct process *agent, *clients[2];
 	char last_words[600], repair_error[600];
 	FILE *journal;
@@ -74,6 +77,7 @@ void node_renumber(struct node *node);
 void node_await_power(struct node *node);
 void node_switch_off(struct node *node);
 void node_switch_on(struct node *node);
+void holders_hear(const struct process *process, const char *line);
 void clients_stop(struct node *node);
 void node_reboot(struct node *node);
 /* An empty state directory, as after a new disk. */
@@ -170,6 +174,9 @@ void node_enlarge_disk(const struct node *node);
 /* Take a snapshot; later, damage only what that covers, so that a salvage loses no key. */
 bool salvage_prepare(struct node *node);
 void salvage_provoke(struct step *step, struct node *node);
+
+/* faults.c. One more fault, or one less, blocks this enum traffic. */
+void link_block(unsigned int from, unsigned int to, unsigned int traffic, int change);
 
 /* keys.c */
 bool runbook_change_key(struct step *step);

@@ -53,6 +53,7 @@ const char *last_line(const struct process *process)
 static void command_says(struct process *process, const char *line)
 {
 	paths_hear(line);
+	holders_hear(process, line);
 }
 
 struct process *command_launch(struct host *host, const char *command)

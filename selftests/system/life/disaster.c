@@ -210,7 +210,7 @@ bool runbook_restore(struct step *step)
 	const bool keeps = pick(step, 4);
 	unsigned int lost;
 
-	if (!backup_provide(step))
+	if (settings.voters_min || !backup_provide(step))
 		return false;
 	task_sleep(pick_time(step, 4 * SECOND));
 	lost = cluster_abandon(step, node, keeps);
@@ -240,7 +240,7 @@ bool runbook_recover(struct step *step)
 	const char *at;
 	bool damaged;
 
-	if (nodes_count(VOTER) < 2)
+	if (nodes_count(VOTER) < 2 || settings.voters_min)
 		return false;
 	damaged = pick(step, 2) && machine_is_simulated && salvage_prepare(node);
 	task_sleep(pick_time(step, 4 * SECOND));

@@ -180,7 +180,7 @@ static bool fault_clock(struct step *step)
 }
 
 /* Faults may overlap, so the links count how many block them. */
-static void link_block(unsigned int from, unsigned int to, enum traffic traffic, int change)
+void link_block(unsigned int from, unsigned int to, unsigned int traffic, int change)
 {
 	static uint8_t counts[HOSTS_MAX + 1][HOSTS_MAX + 1][3];
 	unsigned int bit;

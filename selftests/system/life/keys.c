@@ -72,6 +72,7 @@ bool mistake_premature_key(struct step *step)
 	new = key_new(node);
 	check_fine();
 	begun = world_now;
+	node->miskeyed = begun;
 	config_set(node, "Key", new);
 	config_set(node, "OtherKey", pick(step, 2) ? old : NULL);
 	if (service_reload(NULL, node) && life_calm() > world_now - begun)
@@ -88,6 +89,7 @@ bool mistake_premature_key(struct step *step)
 	if (!service_reload(step, node))
 		restart(node);
 	check_fine();
+	node->miskeyed = 0;
 	node->busy = false;
 	free(old);
 	free(new);

@@ -54,9 +54,10 @@ struct step {
  * Self. @manual turns AutoReplace off.
  * With @default_encryption, the files have no Encryption line.
  * With @never_paused, the hosts keep the promise of NeverPaused. For @holders, see struct holder.
+ * No runbook leaves fewer than @voters_min voters.
  */
 extern struct settings {
-	unsigned int founders, newcomers;
+	unsigned int founders, newcomers, voters_min;
 	const char *sizes;
 	uint64_t capacity, think;
 	unsigned int value_size, ballast;
@@ -111,6 +112,8 @@ struct path {
  * @actions: its faults and runbooks; they end with an empty one, as do @paths
  * @draw: in a life with holders: does it have this one? Only then is it @used
  * @install: write its files and enable its units, when a host first gets its agent
+ * @hear: a line of an agent or a command, from that process
+ * @shut_down: a host's units have stopped for a reboot, and its agent is next
  * @check: wait until everything runs again, after every member has said "fine"
  */
 extern struct holder {
@@ -118,6 +121,8 @@ extern struct holder {
 	const struct path *paths;
 	bool (*draw)(struct step *step);
 	void (*install)(struct node *node);
+	void (*hear)(struct node *node, const char *line);
+	void (*shut_down)(struct node *node);
 	void (*check)(void);
 	bool used;
 	struct holder *next;

@@ -234,7 +234,7 @@ static struct node *node_dismiss(struct step *step)
 {
 	struct node *node = node_pick(step, VOTER, node_is_idle);
 
-	if (!node || nodes_wounded() || nodes_count(VOTER) < 2)
+	if (!node || nodes_wounded() || nodes_count(VOTER) <= MAX(settings.voters_min, 1))
 		return NULL;
 	node->role = LEAVING;
 	node->busy = true;
@@ -321,6 +321,16 @@ static void node_replace(struct step *step, struct node *node, unsigned int old_
 	node_add(step, node);
 }
 
+/* If that is refused because the host is armed, the administrator closes its volumes. */
+static void node_delete_group(struct node *node)
+{
+	struct patience patience = { 0 };
+
+	while (strstr(run(NULL, node, "paxosctl group del 1")->err.text, "is armed"))
+		if (!patience_left(&patience))
+			fail("host%u stays armed, so its group cannot be deleted", NUMBER(node));
+}
+
 /* Its kernel loses the group, with or without a reboot. */
 static void node_forget_group(struct step *step, struct node *node)
 {
@@ -328,7 +338,7 @@ static void node_forget_group(struct step *step, struct node *node)
 	if (pick(step, 2))
 		node_reboot(node);
 	else
-		run(NULL, node, "paxosctl group del 1");
+		node_delete_group(node);
 }
 
 static void node_heal(struct node *node)
@@ -420,7 +430,7 @@ bool runbook_move(struct step *step)
 	free(cluster);
 	node_switch_on(to);
 	service_stop(from);
-	run(NULL, from, "paxosctl group del 1");
+	node_delete_group(from);
 	narrate("host%u gets " CONFIG " and " STATE " of host%u", NUMBER(to), NUMBER(from));
 	/* The old machine's disk may have been enlarged. */
 	to->host->disk->capacity = MAX(to->host->disk->capacity, 2 * from->host->disk->used);

@@ -64,6 +64,15 @@ void node_renumber(struct node *node)
 	host_set_address(node->host, htonl(++last));
 }
 
+void holders_hear(const struct process *process, const char *line)
+{
+	const struct holder *holder;
+
+	for_each_holder(holder)
+		if (holder->used && holder->hear)
+			holder->hear(&nodes[process->host->number - 1], line);
+}
+
 static void agent_says(struct process *process, const char *line)
 {
 	struct node *node = process->owner;
@@ -73,6 +82,7 @@ static void agent_says(struct process *process, const char *line)
 	if (node->journal)
 		fprintf(node->journal, "%s\n", line);
 	paths_hear(line);
+	holders_hear(process, line);
 	snprintf(node->last_words, sizeof(node->last_words), "%s", line);
 	if (strstr(line, "cannot repair the log: ") || strstr(line, "cannot repair its log yet"))
 		strcpy(node->repair_error, node->last_words);
@@ -226,9 +236,13 @@ static void agent_stop(struct node *node)
 void node_reboot(struct node *node)
 {
 	const unsigned int boot = node->host->boots;
+	const struct holder *holder;
 
 	narrate("host%u# reboot", NUMBER(node));
 	units_shut_down(node, AGENT_UNIT);
+	for_each_holder(holder)
+		if (holder->used && holder->shut_down && node->host->kernel && node->host->boots == boot)
+			holder->shut_down(node);
 	if (node->host->boots == boot) {
 		agent_stop(node);
 		units_shut_down(node, NULL);

@@ -104,6 +104,7 @@ static bool runbook_new_address(struct step *step)
 	if (!node)
 		return false;
 	node_renumber(node);
+	node->renumbered = true;
 	/* An agent that is just starting may have read the old file. */
 	node->troubled = MAX(node->troubled, world_now);
 	snprintf(address, sizeof(address), "%s:7400", node_address(node));
@@ -111,6 +112,7 @@ static bool runbook_new_address(struct step *step)
 	config_derive(node, node);
 	insist(step, node, "paxosctl member move %u %s", node->id, address);
 	node_reload(step, node);
+	node->renumbered = false;
 	node->busy = false;
 	return true;
 }

@@ -215,6 +215,11 @@ static int unit_deactivate(struct unit *unit)
 	return main->status;
 }
 
+static bool unit_remains(const struct unit *unit)
+{
+	return unit->file->remain && !unit->main->status;
+}
+
 /* Until its main process ends, a time-out passes, or it must stop. */
 static void unit_activate(struct unit *unit)
 {
@@ -228,7 +233,7 @@ static void unit_activate(struct unit *unit)
 				       file->watchdog / MICROSECOND) < 0)
 		fail("no memory");
 	unit_allow(unit, file->start_timeout);
-	while (main_runs(unit) && !job_is_due(unit, false) && !unit->failed) {
+	while ((main_runs(unit) || unit_remains(unit)) && !job_is_due(unit, false) && !unit->failed) {
 		if (unit->state == UNIT_ACTIVATING && (unit->main->ready || !file->notify)) {
 			unit->state = UNIT_ACTIVE;
 			unit_allow(unit, unit->watchdog);

@@ -17,6 +17,7 @@ enum kill_mode { KILL_CONTROL_GROUP, KILL_MIXED, KILL_PROCESS };
  * @after: names of units
  * @condition: it is skipped unless this path exists
  * @notify: Type=notify
+ * @remain: RemainAfterExit=yes
  * @restart: after how long it is restarted on a failure, unless the status is 3
  * @watchdog: its signal is SIGKILL
  * @heard: gets each line that they log
@@ -24,7 +25,7 @@ enum kill_mode { KILL_CONTROL_GROUP, KILL_MIXED, KILL_PROCESS };
  */
 struct unit_file {
 	const char *name, *start, *stop_post, *after, *condition;
-	bool notify;
+	bool notify, remain;
 	enum kill_mode kill_mode;
 	uint64_t restart, start_timeout, stop_timeout, watchdog;
 	void (*heard)(struct process *process, const char *line);

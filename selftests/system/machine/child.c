@@ -5,6 +5,7 @@
  */
 
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include "fiber.h"
@@ -12,7 +13,7 @@
 #include "image.h"
 #include "process.h"
 
-/* On the stack of @parent. Its caller's frames begin at @frames. */
+/* The frames of the caller in @parent begin at @frames. The child's own take their place. */
 struct vfork {
 	struct task *parent;
 	const void *frames;
@@ -59,14 +60,14 @@ LIBC(pid_t, fork, void)
 /* Of the memory that the two would share, this passes on only the stack. */
 LIBC(pid_t, vfork, void)
 {
-	struct vfork wait = { this_task, __builtin_dwarf_cfa() };
 	struct process *child;
 
 	process_call();
 	child = process_fork();
 	if (!child)
 		return 0;
-	child->vfork = &wait;
+	child->vfork = malloc(sizeof(*child->vfork));
+	*child->vfork = (struct vfork){ this_task, __builtin_dwarf_cfa() };
 	while (child->vfork)
 		task_block(FOREVER);
 	process_call();
@@ -75,13 +76,14 @@ LIBC(pid_t, vfork, void)
 
 void vfork_end(struct process *process)
 {
-	const struct vfork *wait = process->vfork;
+	struct vfork *wait = process->vfork;
 
 	if (!wait)
 		return;
 	process->vfork = NULL;
 	fiber_share(wait->parent->fiber, wait->frames);
 	task_wake(wait->parent);
+	free(wait);
 }
 
 /* Returns 0 if it would have to wait. */

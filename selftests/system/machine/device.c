@@ -6,6 +6,8 @@
 #include "process.h"
 #include "tree.h"
 
+struct waiters device_added;
+
 void device_add(struct host *host, const char *path, mode_t kind, dev_t number, device_open_t *open,
 		void *context)
 {
@@ -15,6 +17,30 @@ void device_add(struct host *host, const char *path, mode_t kind, dev_t number, 
 	inode = tree_find(host, path);
 	inode->mode = kind | 0600;
 	inode->device = (struct device_node){ number, open, context };
+	waiters_wake(&device_added);
+}
+
+void device_describe(const char *path, const char *format, ...)
+{
+	char text[200];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	tree_write(this_host, path, text);
+}
+
+void device_forget(const char *path)
+{
+	tree_remove(this_host, path);
+}
+
+struct block_file *block_file_of(int fd)
+{
+	struct open_file *file = file_of(fd, NULL);
+
+	return file && file->kind == S_IFBLK ? (void *)file : NULL;
 }
 
 int device_open(const struct device_node *node, mode_t kind, int flags)

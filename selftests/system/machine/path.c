@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include "process.h"
 #include "storage.h"
 #include "tree.h"
@@ -124,7 +125,10 @@ LIBC(int, mkostemp, char *template, int flags)
 
 LIBC(int, memfd_create, const char *name, unsigned int flags)
 {
-	return storage_open(inode_new(this_host->disk, NULL, S_IFREG | 0600), O_RDWR);
+	struct inode *inode = inode_new(this_host->disk, NULL, S_IFREG | 0600);
+
+	inode->in_memory = true;
+	return storage_open(inode, O_RDWR | (flags & MFD_CLOEXEC ? O_CLOEXEC : 0));
 }
 
 LIBC(int, mkdirat, int from, const char *path, mode_t mode)

@@ -144,6 +144,10 @@ int storage_open(struct inode *inode, int flags)
 
 LIBC(ssize_t, pread, int fd, void *bytes, size_t size, off_t offset)
 {
+	const struct block_file *block = block_file_of(fd);
+
+	if (block)
+		return __wrap_read(fd, bytes, MIN(size, block->size - offset));
 	process_call();
 	return libc_result(storage_read_at(file_of(fd, &disk_file_ops), bytes, size, offset));
 }
@@ -184,6 +188,12 @@ LIBC(int, fsync, int fd)
 	return libc_result(error);
 }
 
+LIBC(void, sync, void)
+{
+	if (!storage_reach(false, false))
+		disk_sync_all(this_host->disk);
+}
+
 LIBC(int, fdatasync, int fd)
 {
 	return __wrap_fsync(fd);
@@ -212,7 +222,7 @@ LIBC(int, fallocate, int fd, int mode, off_t offset, off_t size)
 LIBC(int, ftruncate, int fd, off_t size)
 {
 	const struct disk_file *open = file_of(fd, &disk_file_ops);
-	const int error = open ? storage_change(false) : -EBADF;
+	const int error = !open ? -EBADF : open->inode->in_memory ? 0 : storage_change(false);
 
 	if (!error)
 		inode_truncate(open->inode, size);
@@ -223,6 +233,8 @@ LIBC(off_t, lseek, int fd, off_t offset, int whence)
 {
 	struct disk_file *open = file_of(fd, &disk_file_ops);
 
+	if (block_file_of(fd) && whence == SEEK_END)
+		return block_file_of(fd)->size + offset;
 	if (!open)
 		return libc_result(-ESPIPE);
 	offset += whence == SEEK_CUR ? open->position : whence == SEEK_END ? open->inode->cached.size : 0;

@@ -10,8 +10,10 @@
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
+#include <sys/wait.h>
 #include "network.h"
 #include "process.h"
+#include "watchdog.h"
 
 #define RETURNS(name, result) LIBC(long, name, void) { return result; }
 
@@ -130,6 +132,21 @@ LIBC(int, getnameinfo, const struct sockaddr *address, socklen_t size, char *hos
 			   flags | NI_NUMERICHOST | NI_NUMERICSERV);
 }
 
+/* Every process is in the root directory. */
+LIBC(int, chdir, const char *path)
+{
+	if (strcmp(path, "/"))
+		fail("chdir to %s is not simulated", path);
+	return 0;
+}
+
+LIBC(int, system, const char *command)
+{
+	if (strncmp(command, "systemd-detect-virt --vm ", 25))
+		fail("%s: a shell is not simulated", command);
+	return W_EXITCODE(!hosts_are_virtual, 0);
+}
+
 /* A backup that meets a lost segment turns into a rescue. Here it fails to fork. */
 LIBC(FILE *, popen, const char *command, const char *mode)
 {
@@ -140,25 +157,25 @@ LIBC(FILE *, popen, const char *command, const char *mode)
 /* Only commands that the administrator never runs here need these. */
 #define MISSING(name) LIBC(void, name, void) { fail("%s is not simulated", #name); }
 
-MISSING(chdir)
 MISSING(dirfd)
 MISSING(gettid)
-MISSING(glob)
-MISSING(globfree)
 MISSING(mkdtemp)
+MISSING(mount)
 MISSING(newterm)
 MISSING(nftw)
 MISSING(pclose)
+MISSING(posix_fallocate)
 MISSING(posix_spawn)
 MISSING(pthread_getcpuclockid)
 MISSING(pthread_setschedparam)
 MISSING(removexattr)
 MISSING(rmdir)
+MISSING(sd_listen_fds_with_names)
+MISSING(sd_pid_notify_with_fds)
 MISSING(sigtimedwait)
+MISSING(sleep)
 MISSING(socketpair)
 MISSING(statx)
-MISSING(sync)
-MISSING(system)
 MISSING(tcgetpgrp)
 MISSING(tcsetpgrp)
 MISSING(timer_create)
@@ -166,3 +183,4 @@ MISSING(timer_delete)
 MISSING(timer_gettime)
 MISSING(timer_settime)
 MISSING(umount2)
+MISSING(usleep)

@@ -48,18 +48,26 @@ LIBC(int, pthread_create, pthread_t *id, const pthread_attr_t *attributes,
 	return 0;
 }
 
-LIBC(int, pthread_join, pthread_t id, void **result)
+LIBC(int, pthread_clockjoin_np, pthread_t id, void **result, clockid_t clock, const struct timespec *until)
 {
+	const uint64_t deadline = until ? host_deadline(nanoseconds(until)) : FOREVER;
 	struct thread *thread = (void *)id;
 
 	while (!thread->ended) {
+		if (deadline_passed(deadline))
+			return ETIMEDOUT;
 		task_watch(&thread->joiners);
-		process_block(FOREVER);
+		process_block(deadline);
 	}
 	if (result)
 		*result = thread->result;
 	free(thread);
 	return 0;
+}
+
+LIBC(int, pthread_join, pthread_t id, void **result)
+{
+	return __wrap_pthread_clockjoin_np(id, result, CLOCK_MONOTONIC, NULL);
 }
 
 LIBC(pthread_t, pthread_self, void)
@@ -137,6 +145,12 @@ LIBC(int, pthread_cond_timedwait, pthread_cond_t *condition, pthread_mutex_t *mu
 	late = deadline_passed(deadline);
 	__wrap_pthread_mutex_lock(mutex);
 	return late ? ETIMEDOUT : 0;
+}
+
+LIBC(int, pthread_cond_clockwait, pthread_cond_t *condition, pthread_mutex_t *mutex, clockid_t clock,
+     const struct timespec *until)
+{
+	return __wrap_pthread_cond_timedwait(condition, mutex, until);
 }
 
 LIBC(int, pthread_cond_wait, pthread_cond_t *condition, pthread_mutex_t *mutex)
