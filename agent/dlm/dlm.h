@@ -28,6 +28,7 @@ struct lockspace;
  * @events: the kernel's
  * @told: where the kernel's DLM was told that hosts are
  * @said_with: the lease that the key with Cluster belongs to
+ * @taken_since: when it first found its id registered under another name, in ms
  * @known: the store was asked once what everybody knows
  * @armed: lockspaces need this host to be armed
  * @serves: it controls the kernel's DLM; otherwise it only fences
@@ -49,7 +50,7 @@ struct dlm {
 	struct plocks *plocks;
 
 	struct lockspace *lockspaces;
-	uint64_t said_with;
+	uint64_t said_with, taken_since;
 	bool known;
 	bool armed, armed_known;
 	bool serves;

@@ -21,6 +21,7 @@
 #define CLUSTERS "dlm/cluster/"
 #define AGAIN_MS 1000
 #define BOOT_WAIT_S 90
+#define TAKEN_LEASES 3	/* each new leader gives a lease its whole time again */
 
 /* The kernel draws a number each time it boots, and shows it to everybody. */
 static uint64_t read_life(void)
@@ -132,6 +133,15 @@ static int open_kept(struct dlm *dlm, char *error, size_t size)
 	return 0;
 }
 
+/* The machine that this member has moved from may still have its lease, but does not renew it. */
+static bool id_stays_taken(struct dlm *dlm)
+{
+	const uint64_t now = clock_ms(CLOCK_MONOTONIC);
+
+	dlm->taken_since = dlm->taken_since ?: now;
+	return now - dlm->taken_since >= TAKEN_LEASES * dlm->settings.lease;
+}
+
 static int start_fence(struct dlm *dlm, char *error, size_t size)
 {
 	const struct settings *settings = &dlm->settings;
@@ -156,8 +166,8 @@ static int start_fence(struct dlm *dlm, char *error, size_t size)
 		dlm->life = fence_life(dlm->fence);
 		return 0;
 	}
-	return result == -EINVAL || result == -EEXIST ? EXIT_REFUSES :
-							EXIT_FAILURE;
+	return result == -EINVAL || (result == -EEXIST && id_stays_taken(dlm)) ? EXIT_REFUSES :
+										 EXIT_FAILURE;
 }
 
 struct clusters {
