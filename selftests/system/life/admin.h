@@ -183,6 +183,9 @@ bool runbook_change_key(struct step *step);
 bool runbook_encryption(struct step *step);
 bool mistake_premature_key(struct step *step);
 
+/* bulk.c */
+bool fault_bulk_writer(struct step *step);
+
 /* runbooks.c */
 /* systemctl reload, until it succeeds. */
 void node_reload(struct step *step, struct node *node);

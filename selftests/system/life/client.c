@@ -6,6 +6,8 @@
  *	client burst	writes as fast as it can, for two seconds
  *	client propose N SIZE	proposes N values, and prints the slot and the name of each
  *	client flood N [SIZE]	keeps N proposals under way for ever, whatever becomes of them
+ *	client import N SIZE KEYS MS	keeps N puts under way for so long; prints bytes a second, and failures
+ *	client timed MS [RESERVE]	writes a small key now and then for so long; prints the longest write in ms
  *	client put KEY	writes one large value
  *	client lock	takes and releases a lock for ever
  *	client ledger	compares all keys that were written once with what was acknowledged
@@ -14,6 +16,7 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <time.h>
 #include "history.h"
 #include "lib/paxosclient.h"
@@ -268,6 +271,61 @@ static void flood(unsigned int count, unsigned int size)
 	}
 }
 
+static uint64_t imported, import_failures;
+
+static void import_ends(void *context, const struct paxos_result *result)
+{
+	proposals_open--;
+	imported += !result->error;
+	import_failures += !!result->error;
+}
+
+static int import(unsigned int count, unsigned int size, unsigned int keys, uint64_t duration)
+{
+	const struct paxos_bytes value = { calloc(1, size), size };
+	const uint64_t began = machine_now();
+	struct paxos_item item;
+	const struct paxos_request request = { .op = PAXOS_OP_TXN, .items = &item, .n_items = 1 };
+	uint64_t failures;
+	unsigned int n = 0;
+	char key[32];
+
+	paxos_client_set_timeout(client, 30000);
+	while (proposals_open || machine_now() < began + duration) {
+		for (; proposals_open < count && machine_now() < began + duration; proposals_open++) {
+			snprintf(key, sizeof(key), "import/%u", n++ % keys);
+			item = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(key), value, 0);
+			if (!paxos_submit(client, &request, import_ends, NULL))
+				return 1;
+		}
+		failures = import_failures;
+		paxos_client_dispatch(client, 100);
+		if (import_failures > failures)
+			poll(NULL, 0, 200);
+	}
+	printf("%.0f %" PRIu64 "\n", (double)imported * size * SECOND / (machine_now() - began),
+	       import_failures);
+	return 0;
+}
+
+static int write_timed(uint64_t duration, unsigned int reserve)
+{
+	const uint64_t end = machine_now() + duration;
+	uint64_t began, longest = 0;
+	const struct paxos_result *result;
+
+	paxos_client_set_timeout(client, 30000);
+	paxos_client_set_reserve(client, reserve);
+	for (; (began = machine_now()) < end; poll(NULL, 0, draw(100))) {
+		result = put("timed", paxos_string("x"));
+		if (result->error)
+			fail("a small write fails on host%u: %s", this_host->number, result->text);
+		longest = MAX(longest, machine_now() - began);
+	}
+	printf("%" PRIu64 "\n", (uint64_t)(longest / MILLISECOND));
+	return 0;
+}
+
 /* By this host's clock, so that the work goes on after a pause. */
 static uint64_t own_time(void)
 {
@@ -379,6 +437,10 @@ int main(int argc, char **argv)
 		use_keys();
 	if (!strcmp(argv[1], "flood"))
 		flood(atoi(argv[2]), argc > 3 ? atoi(argv[3]) : 5);
+	if (!strcmp(argv[1], "import"))
+		return import(atoi(argv[2]), atoi(argv[3]), atoi(argv[4]), atoi(argv[5]) * MILLISECOND);
+	if (!strcmp(argv[1], "timed"))
+		return write_timed(atoi(argv[2]) * MILLISECOND, argc > 3 ? atoi(argv[3]) : 0);
 	if (!strcmp(argv[1], "put"))
 		return put_large(argv[2]) ? 1 : 0;
 	if (!strcmp(argv[1], "lock"))

@@ -452,6 +452,7 @@ const struct action faults[] = {
 	{ "fault: packet loss", FAULT, 2, fault_loss },
 	{ "fault: a link is bad one way", FAULT, 2, fault_bad_link, .simulated = true },
 	{ "fault: a slow disk", FAULT, 2, fault_slow_disk, .simulated = true },
+	{ "fault: a bulk writer", FAULT, 1, fault_bulk_writer, .simulated = true },
 	{ "fault: a frozen disk", FAULT, 2, fault_frozen_disk },
 	{ "fault: a failing disk", FAULT, 2, fault_failing_disk, .simulated = true },
 	{ "fault: a full disk", FAULT, 2, fault_full_disk },

@@ -32,6 +32,7 @@ struct contents {
  * @cached: what programs see
  * @durable: what is certain to survive
  * @dirty_from: the blocks from here to before @dirty_to may differ between the two
+ * @unwritten: bytes that the next sync has to write
  * @users: names in the cache, and open files. Without any, it takes no space
  * @references: those, durable names and unsynced changes
  * @limited: it counts against disk.capacity, as all does that is created in it
@@ -47,7 +48,7 @@ struct inode {
 	uint64_t number, modified;
 	mode_t mode;
 	struct contents cached, durable;
-	size_t dirty_from, dirty_to;
+	size_t dirty_from, dirty_to, unwritten;
 	unsigned int users, references;
 	bool limited, in_memory, has_orphans;
 	void *lock;
@@ -61,6 +62,8 @@ struct inode {
  * @latency: of a sync, give or take half, unless @steady
  * @spacing: if not 0, it is throttled to one sync in this time, after a burst of two
  * @throttled_until: when it admits the next one
+ * @rate: if not 0, syncs and direct writes take turns, at so many bytes a second
+ * @busy_until: when the last of them has been written
  * @direct: the file system is ext4, so paxosd writes with O_DIRECT
  * @frozen_until: no write or sync completes before then
  * @broken_until: each sync fails before then, and each write unless @caches_writes
@@ -72,6 +75,7 @@ struct disk {
 	struct change *changes;
 	uint64_t last_number, last_change, capacity, used, latency;
 	bool direct, steady;
+	uint64_t rate, busy_until;
 	uint64_t spacing, throttled_until, frozen_until, broken_until;
 	unsigned int cut_in;
 	bool cut_at_names, caches_writes;

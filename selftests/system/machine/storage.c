@@ -50,14 +50,26 @@ static uint64_t storage_throttle(struct disk *disk)
 	return turn > world_now ? turn - world_now : 0;
 }
 
+/* How long it takes from now until @bytes are written. */
+static uint64_t storage_transfer(struct disk *disk, uint64_t bytes)
+{
+	if (!disk->rate)
+		return 0;
+	disk->busy_until = MAX(disk->busy_until, world_now) + bytes * SECOND / disk->rate;
+	return disk->busy_until - world_now;
+}
+
 /* Wait for the disk's answer to a sync of @fd. */
 static struct disk_file *storage_flush(int fd, uint64_t bytes, int *error)
 {
 	struct disk *disk = this_host->disk;
 	const uint64_t latency = disk->steady ? disk->latency : disk->latency / 2 + draw(disk->latency);
-	struct disk_file *open;
+	struct disk_file *open = file_of(fd, &disk_file_ops);
+	const uint64_t transfer = storage_transfer(disk, open->inode->unwritten);
 
-	process_sleep(storage_throttle(disk) + latency + bytes / BYTES_PER_MICROSECOND * MICROSECOND);
+	open->inode->unwritten = 0;
+	process_sleep(storage_throttle(disk) + latency +
+		      (disk->rate ? transfer : bytes / BYTES_PER_MICROSECOND * MICROSECOND));
 	open = file_of(fd, &disk_file_ops);
 	*error = open ? storage_reach(S_ISDIR(open->inode->mode), false) : -EBADF;
 	if (*error == -EIO && !S_ISDIR(open->inode->mode))
@@ -89,6 +101,10 @@ static ssize_t storage_write_at(struct disk_file *open, const void *bytes, size_
 		return -EBADF;
 	if (storage_misaligned(&open->file, bytes, size, offset))
 		return -EINVAL;
+	if (!(open->file.flags & O_DIRECT))
+		open->inode->unwritten += size;
+	else if (this_host->disk->rate)
+		process_sleep(storage_transfer(this_host->disk, size));
 	return (open->inode->in_memory ? 0 : storage_change(false)) ?:
 	       inode_write(open->inode, bytes, size, offset);
 }
