@@ -108,7 +108,8 @@ EXPORT_SYMBOL_GPL(paxos_propose);
  * @len: as for paxos_propose()
  * @timeout_ms: as for paxos_propose()
  * @places: how far it may reach into the places of paxos_reserve(), up to
- *          PAXOS_RESERVE. The rest is left for callers with a higher number
+ *          PAXOS_RESERVE. The rest is left for callers with a higher number.
+ *          Unless it is 0, the value may also take reserved memory
  *
  * Context: As paxos_propose().
  * Return: As paxos_propose().

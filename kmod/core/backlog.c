@@ -65,6 +65,13 @@ void paxos_backlog_clear(struct paxos_core *core)
 	}
 }
 
+/* The bytes that one member may have waiting. */
+u32 paxos_backlog_share(const struct paxos_core *core)
+{
+	return min(core->settings.bytes / 4, BACKLOG_BYTES) /
+	       max_t(u32, hweight64(paxos_config_members(&core->config)), 1);
+}
+
 /* Each member has an equal part of the limits, and as much again for @vital values. */
 static bool backlog_fits(const struct paxos_core *core, u8 id, u32 size, bool vital)
 {
@@ -76,7 +83,7 @@ static bool backlog_fits(const struct paxos_core *core, u8 id, u32 size, bool vi
 		size += core->backlog[id].bytes;
 	}
 	return count * members >> vital <= BACKLOG_MAX &&
-	       size * members >> vital <= min(core->settings.bytes / 4, BACKLOG_BYTES);
+	       size >> vital <= paxos_backlog_share(core);
 }
 
 /* Takes over the reference, unless it returns false. A @vital value goes to the front. */

@@ -176,12 +176,12 @@ static void forward_batch(struct paxos_core *core)
 }
 
 /*
- * May a value of @len bytes get a slot? Everything after it, keeps included, must wait
- * until a quorum has it. So a large one needs a quorum whose flows can take more.
+ * May a large value get a slot? Everything after it, keeps included, must wait
+ * until a quorum has it. So it needs a quorum whose flows can take more.
  */
-static bool forward_admits(struct paxos_core *core, u32 len)
+static bool flows_admit(struct paxos_core *core)
 {
-	if (len <= PAXOS_SMALL || !core->reliable)
+	if (!core->reliable)
 		return true;
 	if (core->congested &&
 	    !paxos_quorum_accept(&core->config, ~core->congested &
@@ -215,20 +215,24 @@ static bool window_admits(struct paxos_core *core, bool vital, bool alone)
 static bool forward_hand(struct paxos_core *core, struct paxos_pending *pending)
 {
 	struct paxos_value *value = pending->value;
+	const bool large = value->len > PAXOS_SMALL;
 
+	if (large && !paxos_bulk_admits(core))
+		return false;
 	if (core->role != PAXOS_LEADER) {
 		forward_send(core, pending);
-		return true;
-	}
-	if (!window_admits(core, pending->vital, value->origin.seq == core->oldest_seq) ||
-	    !forward_admits(core, value->len))
+	} else if (!window_admits(core, pending->vital, value->origin.seq == core->oldest_seq) ||
+		   (large && !flows_admit(core))) {
 		return false;
-	if (paxos_leader_propose(core, paxos_value_get(value))) {
+	} else if (paxos_leader_propose(core, paxos_value_get(value))) {
 		paxos_value_put(core, value);
 		return false;
 	}
+	if (!large)
+		return true;
+	paxos_bulk_add(core, value->len);
 	/* The flows must have it before the next one is admitted. */
-	if (value->len > PAXOS_SMALL && core->reliable)
+	if (core->reliable)
 		paxos_leader_send(core);
 	return true;
 }
@@ -261,10 +265,15 @@ static bool forward_next(struct paxos_core *core)
 	return false;
 }
 
-/* Each follower may have one large value under way, however greedy others are. */
-static bool forwarded_admits(struct paxos_core *core, u8 from, u32 len)
+/*
+ * Each follower may have one large value under way, however greedy others are. If it has
+ * @more, they wait for the disks like everybody's.
+ */
+static bool forwarded_admits(struct paxos_core *core, u8 from, bool more)
 {
-	return core->peers[from].large <= core->commit || forward_admits(core, len);
+	if (core->peers[from].large <= core->commit)
+		return !more || paxos_bulk_admits(core);
+	return paxos_bulk_admits(core) && flows_admit(core);
 }
 
 /* As paxos_leader_propose(), for a follower's @value. */
@@ -277,8 +286,10 @@ static enum paxos_drop forwarded_propose(struct paxos_core *core, struct paxos_v
 	if (!window_admits(core, vital, peer->awaits <= core->commit))
 		return PAXOS_DROP_WINDOW;
 	drop = paxos_leader_propose(core, value);
-	if (!drop && value->len > PAXOS_SMALL)
+	if (!drop && value->len > PAXOS_SMALL) {
 		peer->large = core->next_slot - 1;
+		paxos_bulk_add(core, value->len);
+	}
 	return drop;
 }
 
@@ -291,7 +302,7 @@ static bool forwarded_next(struct paxos_core *core, u8 id)
 	struct paxos_value *large = paxos_backlog_first(core, id, true);
 
 	if (large && (!value || core->next_slot > core->peers[id].large + LARGE_EVERY) &&
-	    forwarded_admits(core, id, large->len))
+	    forwarded_admits(core, id, large->next))
 		value = large;
 	if (!value || forwarded_propose(core, value, false))
 		return false;
@@ -329,11 +340,20 @@ static u64 forward_ahead(struct paxos_core *core, u64 seq, bool vital)
 		if (!pending_waits(core, pending) ||
 		    (vital ? !pending->vital : pending->value->len > PAXOS_SMALL))
 			continue;
-		if (!forward_hand(core, pending))
+		if ((!vital && paxos_burst_over(core)) || !forward_hand(core, pending))
 			return seq;
 		pending->ballot = core->ballot;
 	}
 	return 0;
+}
+
+/* A small proposal does not wait behind a large one. */
+static void forward_overtake(struct paxos_core *core)
+{
+	const struct paxos_pending *first = paxos_pending_at(core, core->pump_seq);
+
+	if (first && first->value->len > PAXOS_SMALL)
+		core->small_seq = forward_ahead(core, core->small_seq, false) ?: core->next_seq;
 }
 
 /* Hand over the proposals that the current leader has not got yet, or give them slots. */
@@ -346,6 +366,7 @@ void paxos_forward_pump(struct paxos_core *core)
 		core->pump_seq = core->oldest_seq;
 		core->vital_seq = core->oldest_seq;
 		core->small_seq = 0;
+		memset(&core->bulk, 0, sizeof(core->bulk));
 	}
 	core->pump_seq = max(core->pump_seq, core->oldest_seq);
 	if (core->vital_seq)
@@ -355,8 +376,8 @@ void paxos_forward_pump(struct paxos_core *core)
 	else
 		while (core->pump_seq < core->next_seq && forward_next(core))
 			;
-	if (core->small_seq)
-		core->small_seq = forward_ahead(core, core->small_seq, false);
+	if (core->pump_seq < core->next_seq && core->small_seq < core->next_seq)
+		forward_overtake(core);
 }
 
 /* This leader has put its own @value into its log, so it may be chosen. */
@@ -438,11 +459,10 @@ static bool pending_room(struct paxos_core *core)
 	       paxos_chunks_grow(core, &core->pending);
 }
 
-/* Make @item a proposal of this member, with the next origin. */
+/* Make @item a proposal of this member, with the next origin. @spare: see paxos_value_new(). */
 int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
-		      bool vital, u64 deadline, void *cookie, u64 now)
+		      u32 spare, u64 deadline, void *cookie, u64 now)
 {
-	u32 spare = vital ? PAXOS_SPARE_VITAL : core->settings.bytes / 4;
 	struct paxos_pending *pending;
 	struct paxos_value *value;
 
@@ -459,7 +479,7 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 	}
 	pending = paxos_chunks_at(&core->pending, core->next_seq++,
 				  sizeof(*pending));
-	pending->vital = vital;
+	pending->vital = spare == PAXOS_SPARE_VITAL;
 	pending->value = value;
 	pending->cookie = cookie;
 	pending->deadline = deadline;
@@ -467,17 +487,8 @@ int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
 	return 0;
 }
 
-/* A small proposal does not wait behind a large one. */
-static void forward_overtake(struct paxos_core *core, const struct paxos_item *item)
-{
-	struct paxos_pending *first = paxos_pending_at(core, core->pump_seq);
-
-	if (item->len <= PAXOS_SMALL && first->value->len > PAXOS_SMALL && !core->small_seq)
-		core->small_seq = forward_ahead(core, item->origin.seq, false);
-}
-
 static int forward_propose(struct paxos_core *core, struct paxos_item *item,
-			   bool vital, u64 deadline, void *cookie, u64 now)
+			   u32 spare, u64 deadline, void *cookie, u64 now)
 {
 	int err;
 
@@ -494,17 +505,15 @@ static int forward_propose(struct paxos_core *core, struct paxos_item *item,
 	if (core->role == PAXOS_LEADER ? !core->quorum :
 	    core->role == PAXOS_FOLLOWER && !core->leader)
 		return -ENOLINK;
-	err = paxos_forward_new(core, item, vital, deadline, cookie, now);
+	err = paxos_forward_new(core, item, spare, deadline, cookie, now);
 	if (err)
 		return err;
 	/* Later small ones can only overtake a large one that is first in line. */
 	if (item->len > PAXOS_SMALL)
 		paxos_pace_release(core);
-	if (vital && !core->vital_seq)
+	if (spare == PAXOS_SPARE_VITAL && !core->vital_seq)
 		core->vital_seq = item->origin.seq;
 	paxos_forward_pump(core);
-	if (core->pump_seq < core->next_seq && core->reliable && core->leader && !vital)
-		forward_overtake(core, item);
 	paxos_call_end(core);
 	return 0;
 }
@@ -520,7 +529,15 @@ int paxos_core_propose(struct paxos_core *core, const void *bytes, u32 len,
 		.made = made,
 	};
 
-	return forward_propose(core, &item, false, deadline, cookie, now);
+	return forward_propose(core, &item, core->settings.bytes / 4, deadline, cookie, now);
+}
+
+int paxos_core_propose_reserved(struct paxos_core *core, const void *bytes, u32 len,
+				struct paxos_value **made, u64 deadline, void *cookie, u64 now)
+{
+	struct paxos_item item = { .len = len, .kind = PAXOS_DATA, .bytes = bytes, .made = made };
+
+	return forward_propose(core, &item, core->settings.bytes / 8, deadline, cookie, now);
 }
 
 int paxos_core_propose_vital(struct paxos_core *core, const void *bytes,
@@ -534,7 +551,7 @@ int paxos_core_propose_vital(struct paxos_core *core, const void *bytes,
 		.made = made,
 	};
 
-	return forward_propose(core, &item, true, deadline, cookie, now);
+	return forward_propose(core, &item, PAXOS_SPARE_VITAL, deadline, cookie, now);
 }
 
 int paxos_core_propose_noop(struct paxos_core *core, u64 deadline,
@@ -542,7 +559,7 @@ int paxos_core_propose_noop(struct paxos_core *core, u64 deadline,
 {
 	struct paxos_item item = { .kind = PAXOS_NOOP };
 
-	return forward_propose(core, &item, false, deadline, cookie, now);
+	return forward_propose(core, &item, core->settings.bytes / 4, deadline, cookie, now);
 }
 
 /* This leader has a forwarded value already. The sender may have missed its commit. */
@@ -560,10 +577,11 @@ static enum paxos_drop forwarded_take(struct paxos_core *core, struct paxos_valu
 				      bool vital)
 {
 	enum paxos_drop drop = PAXOS_DROP_WINDOW;
+	const bool large = value->len > PAXOS_SMALL;
 	const u8 from = value->origin.member;
 
-	if (vital || (!paxos_backlog_first(core, from, value->len > PAXOS_SMALL) &&
-		      forwarded_admits(core, from, value->len)))
+	if (vital || (!paxos_backlog_first(core, from, large) &&
+		      (!large || forwarded_admits(core, from, false))))
 		drop = forwarded_propose(core, value, vital);
 	if (drop != PAXOS_DROP_WINDOW || core->barrier || core->yield_to ||
 	    !paxos_backlog_add(core, value, vital))
@@ -582,7 +600,9 @@ static enum paxos_drop forwarded_item(struct paxos_core *core, const struct paxo
 	if (paxos_seen_has(&core->proposed[from], &item->origin) ||
 	    paxos_seen_has(&core->delivered[from], &item->origin))
 		return PAXOS_DROP_STALE;
-	value = paxos_value_new(core, item, vital ? PAXOS_SPARE_VITAL : core->settings.bytes / 4);
+	/* A Forward does not say which of its small values are reserved ones. */
+	value = paxos_value_new(core, item, vital ? PAXOS_SPARE_VITAL : core->settings.bytes / 16 *
+					    (item->len > PAXOS_SMALL ? 4 : 3));
 	if (!value)
 		return PAXOS_DROP_NOMEM;
 	drop = forwarded_take(core, value, vital);

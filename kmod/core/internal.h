@@ -209,6 +209,7 @@ enum paxos_drop paxos_reject(struct paxos_core *core,
 			     const struct paxos_message *message);
 
 /* backlog.c */
+u32 paxos_backlog_share(const struct paxos_core *core);
 bool paxos_backlog_add(struct paxos_core *core, struct paxos_value *value, bool vital);
 struct paxos_value *paxos_backlog_first(const struct paxos_core *core, u8 id, bool large);
 void paxos_backlog_take(struct paxos_core *core, const struct paxos_value *value);
@@ -298,7 +299,7 @@ bool paxos_forward_shown(struct paxos_core *core, const struct paxos_message *ch
 void paxos_forward_skipped(struct paxos_core *core);
 struct paxos_pending *paxos_pending_at(const struct paxos_core *core, u64 seq);
 int paxos_forward_new(struct paxos_core *core, struct paxos_item *item,
-		      bool vital, u64 deadline, void *cookie, u64 now);
+		      u32 spare, u64 deadline, void *cookie, u64 now);
 void paxos_forward_pump(struct paxos_core *core);
 void paxos_forward_adopt(struct paxos_core *core,
 			 const struct paxos_value *value);
@@ -315,6 +316,10 @@ enum paxos_drop paxos_forward_done(struct paxos_core *core,
 bool paxos_pace_holds(struct paxos_core *core);
 void paxos_pace_release(struct paxos_core *core);
 void paxos_pace_chosen(struct paxos_core *core);
+
+/* bulk.c */
+bool paxos_bulk_admits(struct paxos_core *core);
+void paxos_bulk_add(struct paxos_core *core, u32 len);
 
 /* done.c */
 void paxos_done_send(struct paxos_core *core);

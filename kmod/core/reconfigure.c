@@ -207,7 +207,7 @@ int paxos_core_reconfigure(struct paxos_core *core, const void *bytes, u32 len,
 	if (core->next_slot - core->commit > core->settings.window ||
 	    paxos_log_room(core, core->next_slot))
 		return -EAGAIN;
-	err = paxos_forward_new(core, &item, false, deadline, cookie, now);
+	err = paxos_forward_new(core, &item, core->settings.bytes / 4, deadline, cookie, now);
 	if (err)
 		return err;
 	pending = paxos_pending_at(core, item.origin.seq);

@@ -46,6 +46,15 @@ int paxos_core_transfer(struct paxos_core *core, u8 to, u64 deadline, u64 now)
 	return 0;
 }
 
+void paxos_core_fill(struct paxos_core *core, u64 now)
+{
+	core->now = max(core->now, now);
+	if (core->role != PAXOS_LEADER)
+		return;
+	paxos_leader_fill(core, core->next_slot);
+	paxos_call_end(core);
+}
+
 /* Does @core->yield_to know all that this leader has proposed? */
 static bool is_even(const struct paxos_core *core)
 {

@@ -102,6 +102,9 @@ int paxos_request_propose(struct paxos_group *group,
 	if (!err && unlikely(request->vital))
 		err = paxos_core_propose_vital(&group->core, bytes, len, made,
 					       deadline, request, now);
+	else if (!err && unlikely(request->places))
+		err = paxos_core_propose_reserved(&group->core, bytes, len, made,
+						  deadline, request, now);
 	else if (!err)
 		err = paxos_core_propose(&group->core, bytes, len, made,
 					 deadline, request, now);

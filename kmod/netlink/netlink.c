@@ -167,8 +167,12 @@ static int netlink_resign(struct sk_buff *skb, struct genl_info *info)
 static int core_transfer(struct paxos_core *core, struct genl_info *info)
 {
 	u64 timeout = nla_get_u32(info->attrs[PAXOS_A_TIMEOUT]);
+	u64 oldest = paxos_persist_oldest(paxos_core_group(core));
 	u64 now = paxos_now();
 
+	/* Phase 1 needs disks. If the others stall, too, no leader would follow. */
+	if (oldest && now >= oldest + PAXOS_STALL_US)
+		paxos_core_fill(core, now);
 	return paxos_core_transfer(core,
 				   nla_get_u8(info->attrs[PAXOS_A_LEADER]),
 				   now + timeout * USEC_PER_MSEC, now);

@@ -113,6 +113,19 @@ static void test_vital_memory(void **state)
 	cluster_free(c);
 }
 
+static void test_reserved_memory(void **state)
+{
+	struct cluster *c = cluster_led(16000);
+
+	while (!propose(c, 1, "x"))
+		;
+	assert_int_equal(propose(c, 2, "forwarded"), 0);
+	settle(c);
+	vote(c);
+	assert_int_equal(times_decided(c, "forwarded"), 1);
+	cluster_free(c);
+}
+
 static void test_vital_log(void **state)
 {
 	struct cluster *c = cluster_led(PAXOS_BYTES_DEFAULT);
@@ -296,6 +309,7 @@ int main(void)
 		TEST("a vital value does not wait behind its own member's", test_vital),
 		TEST("a leader that is out of memory for values takes a vital one",
 		     test_vital_memory),
+		TEST("and a follower's small one", test_reserved_memory),
 		TEST("the log has room for a vital value while the leader's disk stalls",
 		     test_vital_log),
 		TEST("a vital value does not queue behind copies of others", test_vital_congested),

@@ -23,6 +23,13 @@ static size_t sent(struct cluster *c, u8 to)
 	return bytes;
 }
 
+/* As after fast commits, host 1 may have all of them in flight. */
+static void portion_grow(struct cluster *c)
+{
+	core_of(c, 1)->bulk.size = VALUES * sizeof(value);
+	core_of(c, 1)->bulk.began = c->now;
+}
+
 /* Host 1 leads three with @values undecided: the others are the test's. */
 static struct cluster *undecided(u32 values)
 {
@@ -37,6 +44,7 @@ static struct cluster *undecided(u32 values)
 	host_start(c, 1);
 	campaign(c, 1);
 	say_promise(c, 2, 1, core_of(c, 1)->ballot, 1, NULL, 0);
+	portion_grow(c);
 	for (i = 0; i < values; i++)
 		assert_int_equal(propose_until(c, 1, value, sizeof(value),
 					       c->now + 3600 * 1000 * MS, c), 0);
@@ -106,6 +114,7 @@ static struct cluster *follower(u32 values)
 
 	say_commit(c, 2, 1, B(9, 2), 0);
 	assert_int_equal(core_of(c, 1)->leader, 2);
+	portion_grow(c);
 	return c;
 }
 
