@@ -39,6 +39,9 @@ static inline bool agent_log_is_damaged(void)
 	return storage.wal.damaged || storage.wal.unreadable;
 }
 
+/* ms that the current write to the log, or the probe's, has taken so far. Any thread. */
+uint32_t storage_writing(uint64_t now);
+
 /* Slots up to this one are older than what a kernel holds. Any thread. */
 uint64_t storage_old_slots(void);
 

@@ -238,9 +238,10 @@ static bool is_fine(const struct election *election, uint8_t id, uint64_t now)
 	if (election->silent_agents & bit(id))
 		/*
 		 * Its kernel goes on, but with sync its own records are not
-		 * written.
+		 * written. That is better than a campaign on a stalled disk.
 		 */
 		return !election->settings.sync ||
+		       election->kernel.writing * MS >= stall_limit(election) ||
 		       now < most(peer->heard, election->blind_until) +
 			     agent_grace(election);
 	return !(peer->word.flags & (ELECTION_STUCK | ELECTION_RESIGNED)) ||

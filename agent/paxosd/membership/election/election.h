@@ -99,6 +99,7 @@ struct election_settings {
  * @q1: how many promises make a leader
  * @q2: how many votes choose a value
  * @stalled: ms that the oldest record has waited for the disk
+ * @writing: as in struct election_word; the agent knows this even while no record waits
  * @ballot: of @leader, or its own
  * @promised: the highest ballot that it promised
  * @commit: all slots up to this one are chosen, and known here
@@ -115,6 +116,7 @@ struct election_kernel {
 	uint8_t q1;
 	uint8_t q2;
 	uint32_t stalled;
+	uint32_t writing;
 	uint64_t ballot;
 	uint64_t promised;
 	uint64_t commit;
@@ -159,6 +161,7 @@ struct election_peer {
  * @resign: RESIGN in the kernel
  * @client: TRANSFER in the kernel, to this member; 0: none
  * @why: the reason for that
+ * @timeout: how long that may take
  * @campaign: CAMPAIGN in the kernel
  * @ask, @grant, @refuse: send these words now, to these sets
  * @tell: send a plain heartbeat to all others now: @leader has changed
@@ -169,6 +172,7 @@ struct election_out {
 	bool resign;
 	uint8_t client;
 	const char *why;
+	uint64_t timeout;
 	bool campaign;
 	uint64_t ask;
 	uint64_t grant;

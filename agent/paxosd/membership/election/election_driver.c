@@ -11,7 +11,6 @@
 #include "membership/election/reach.h"
 
 #define NS_PER_MS	1000000ULL
-#define TRANSFER_MS	1000
 #define RENEWAL_NS	(2000 * NS_PER_MS)	/* for phase 1 after a change */
 
 static struct election_settings settings_of(const struct config *config)
@@ -173,6 +172,7 @@ void election_driver_look(struct election_driver *driver,
 		.q1 = state->q1,
 		.q2 = state->q2,
 		.stalled = state->stalled,
+		.writing = storage_writing(agent_now()),
 		.ballot = state->ballot,
 		.promised = state->promised,
 		.commit = state->commit,
@@ -225,7 +225,7 @@ static void act(const struct election_out *out)
 		say_about(LOG_NOTICE, SAY(.peer = out->client),
 			  "group %u: member %u hands the lead over to member %u: %s",
 			  group, process.config.self, out->client, out->why);
-		group_transfer(&netlinks.heart, group, out->client, TRANSFER_MS);
+		group_transfer(&netlinks.heart, group, out->client, out->timeout / NS_PER_MS);
 	}
 	if (out->campaign) {
 		say_notice("group %u: a quorum has no working leader: member %u campaigns",

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdarg.h>
+#include <sys/param.h>
 #include "membership/election/leadership.h"
 #include "membership/health/judge.h"
 #include "storage/probe.h"
@@ -49,12 +50,30 @@ static uint64_t running_agents(const struct health_facts *facts, uint64_t *hosts
 	return agents & facts->members;
 }
 
+/* For how many ms the disks of all voters have stalled, if there are several; or 0. */
+static uint32_t shared_stall(const struct health_facts *facts)
+{
+	uint32_t least = __builtin_popcountll(facts->voters) > 1 ? UINT32_MAX : 0;
+	uint8_t id;
+
+	for_each_member(id, facts->voters)
+		least = facts->heard & bit(id) && judge_stalled(facts, id) ?
+			MIN(least, facts->vitals[id].stalled) : 0;
+	return least;
+}
+
 static void find_stalled(const struct health_facts *facts, struct list *list)
 {
+	const uint32_t shared = shared_stall(facts);
 	uint64_t hosts;
 	const uint64_t agents = running_agents(facts, &hosts);
 	uint8_t id;
 
+	if (shared) {
+		list_add(list, "the disks of all voters have stalled for %u s, perhaps on storage that they share, so all writes wait",
+			 shared / 1000);
+		return;
+	}
 	for_each_member(id, facts->heard | (hosts & ~agents)) {
 		const struct vitals *vitals = &facts->vitals[id];
 
@@ -163,7 +182,7 @@ bool causes_find(const struct health_facts *facts, enum fault fault,
 		const char *advice;
 	} table[FAULTS] = {
 		[FAULT_DISK_STALLED] = { find_stalled,
-			". Such a member cannot vote: check df, dmesg and the agent's journal on its host" },
+			". A member needs its disk to vote: check df, dmesg and the agent's journal on its host" },
 		[FAULT_MEMBER_DOWN] = { find_down,
 			". Check that host, its network, and systemctl status 'paxosd@*' there" },
 		[FAULT_LINK_CUT] = { find_cuts,

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <sys/param.h>
 #include "base/mutex.h"
 #include "membership/election/leadership.h"
 #include "membership/health/loss.h"
@@ -82,13 +81,6 @@ static void take_link(struct vitals *vitals, const struct group_state *state,
 		take_distance(vitals, member, now);
 }
 
-static uint32_t ms_since(_Atomic uint64_t *time, uint64_t now)
-{
-	const uint64_t since = atomic_load(time);
-
-	return since && now > since ? MIN((now - since) / MS, UINT32_MAX) : 0;
-}
-
 static enum unable why_unable(const struct group_state *state)
 {
 	if (state->halted || warning_state(WARNING_NO_STORE).level ||
@@ -107,8 +99,7 @@ void vitals_take(struct vitals *vitals, const struct group_state *state, uint64_
 		.datagrams = state->probing | bit(process.config.self),
 		.heartbeats = heard,
 		.disk = atomic_load(&storage.probe.latency),
-		.stalled = most(state->stalled, most(ms_since(&storage.writing_since, now),
-						     ms_since(&storage.probe.since, now))),
+		.stalled = most(state->stalled, storage_writing(now)),
 		.error = atomic_load(&storage.fatal_error) ?: atomic_load(&storage.probe.error),
 		.unable = why_unable(state),
 		/* The leader promotes no others. */
