@@ -3,11 +3,14 @@
 #include <fcntl.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+#include "base/clock.h"
 #include "snapshot/file.h"
 #include "snapshot/flush.h"
 
 /* ext4 counts up to so many reserved clusters as free, although not even root gets them. */
 #define UNUSABLE_BLOCKS	4096
+#define STEP_MIN	(512 << 10)
+#define STEP_MS		100	/* that a vote should wait for one step */
 
 uint64_t flush_room(int fd)
 {
@@ -28,10 +31,21 @@ bool flush_has_room(int fd, uint64_t more)
 
 int flush_behind(int fd, uint64_t end, uint64_t length)
 {
-	if (end / FLUSH_STEP == (end - length) / FLUSH_STEP)
+	static _Thread_local uint64_t step;
+	uint64_t began, took;
+
+	if (end == length || !step)
+		step = STEP_MIN;
+	if (end / step == (end - length) / step)
 		return 0;
+	began = clock_ms(CLOCK_MONOTONIC);
 	if (fdatasync(fd))
 		return -1;
+	took = clock_ms(CLOCK_MONOTONIC) - began;
+	if (took < STEP_MS && step < FLUSH_STEP)
+		step *= 2;
+	else if (took > 2 * STEP_MS && step > STEP_MIN)
+		step /= 2;
 	posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
 	if (end < SNAPSHOT_LARGE || flush_has_room(fd, FLUSH_STEP))
 		return 0;

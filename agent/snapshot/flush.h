@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define FLUSH_STEP		(8 << 20)
+#define FLUSH_STEP		(8 << 20)	/* between two syncs; less on a slow disk */
 #define FLUSH_LOG_RESERVE	(64 << 20)
 
 /* Bytes that are free on the file system of @fd; very many if it does not tell. */

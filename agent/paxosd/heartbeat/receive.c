@@ -65,6 +65,8 @@ static void note(struct heart *heart, const struct heartbeat *heartbeat)
 	transport.said[id] = *heartbeat;
 	subsystem_hear(&replica.snapshots, heartbeat->host.subsystem);
 	heart->heard[id] = agent_now();
+	if (heartbeat->saves)
+		atomic_store(&replica.snapshots.other_saves, heart->heard[id]);
 	digests_hear(&replica.snapshots.digests, id, &heartbeat->digests, heart->heard[id]);
 	atomic_store(&transport.stored[id], heartbeat->stored + 1);
 	if (heartbeat->life >> 32 == atomic_load(&membership.heard_of[id]) &&

@@ -57,7 +57,6 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 	const struct config *config = &process.config;
 	const struct group_state *state = &heart->driver.state;
 	const struct group_member *self = members_find(state, config->self);
-	const uint64_t since = atomic_load(&storage.writing_since);
 	const uint64_t now = agent_now();
 	struct heartbeat heartbeat = {
 		.from = config->self,
@@ -69,10 +68,11 @@ static void tell_with(struct heart *heart, uint64_t set, uint8_t kind, uint64_t 
 		.applied = state->applied,
 		.stored = wal_index_chosen(&storage.index),
 		.epoch = state->epoch,
-		.writing = since && now > since ? (now - since) / NS_PER_MS : 0,
+		.writing = storage_writing(now),
 		.late = heart->late / NS_PER_US,
 		.echo = echo,
 		.answer = echo,
+		.saves = atomic_load(&replica.snapshots.saving),
 		.host = {
 			.levels = heart_levels(state),
 			.level = state->level,

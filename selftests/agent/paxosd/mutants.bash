@@ -279,6 +279,36 @@ mutant transfer-has-no-limit scenario/transfer a_transfer_keeps_to_its_rate \
 mutant slow-disks-keep-a-frozen-leader scenario/election a_frozen_leader_hands_over_even_to_a_very_slow_disk \
 	membership/election/leadership.c 'stalled < STALL_CERTAIN' 'true'
 
+# A leader stays while no other could be elected.
+mutant handover-without-a-test scenario/stall a_stall_that_reaches_the_leader_first_leaves_a_leader \
+	kmod/netlink/netlink.c 'paxos_core_fill(core, now);' '{}'
+mutant handover-without-disks scenario/stall a_stall_that_ends_host_by_host_leaves_a_leader \
+	membership/election/leadership.c '!disks_can_elect(election)' '(!disks_can_elect(election) && false)'
+mutant campaign-on-a-stalled-disk scenario/stall an_idle_leader_outlasts_its_agent_while_all_disks_stall \
+	membership/election/election.c 'election->kernel.writing * MS >= stall_limit(election)' 'false'
+mutant test-entry-gets-no-time scenario/stall a_frozen_leader_gives_way_even_if_a_write_takes_over_a_second \
+	membership/election/leadership.c '3 * slowest' '0'
+
+# A bulk writer gets what the disks can take, and no more.
+mutant leader-admits-all scenario/bulk a_bulk_writer_on_slow_disks_delays_no_small_write \
+	kmod/core/bulk.c 'if (bulk->bytes < bulk->size)' 'if (leads || bulk->bytes < bulk->size)'
+mutant follower-forwards-all scenario/bulk nor_does_one_on_a_follower \
+	kmod/core/bulk.c 'if (bulk->bytes < bulk->size)' 'if (!leads || bulk->bytes < bulk->size)'
+mutant small-write-queues scenario/bulk a_bulk_writer_on_slow_disks_delays_no_small_write \
+	kmod/core/forward.c 'first && first->value->len > PAXOS_SMALL' 'first && false'
+mutant portion-never-grows scenario/bulk a_long_link_is_kept_full \
+	kmod/core/bulk.c 'max_t(u64, size, PORTION_MIN)' 'PORTION_MIN'
+mutant slower-voter-falls-behind scenario/bulk a_voter_with_a_slower_disk_is_kept_in_step \
+	kmod/core/bulk.c 'bulk->in_step = written;' ''
+mutant frozen-voter-is-awaited scenario/bulk a_voter_with_a_frozen_disk_is_left_behind \
+	kmod/core/bulk.c 'bulk->in_step = written;' 'bulk->in_step |= written;'
+mutant zeros-take-the-disk scenario/bulk a_bulk_writer_on_slow_disks_delays_no_small_write \
+	disk.c 'now < strained_until' 'false'
+mutant snapshots-at-once scenario/bulk members_write_their_snapshots_in_turn \
+	heartbeat/receive.c 'if (heartbeat->saves)' 'if (false)'
+mutant no-reserved-memory scenario/bulk a_client_does_not_take_the_memory_for_reserved_entries \
+	kmod/group/request.c 'unlikely(request->places)' 'false'
+
 # Rules of the module that depend on a single line.
 mutant reload-keeps-the-former-grantee net/scope a_reload_that_changes_only_the_user_moves_the_grant \
 	kmod/kv/netlink/access.c '!memcmp(a->grantees, b->grantees, a->scope.count * sizeof(*a->grantees))' 'true'

@@ -17,7 +17,7 @@ $(B)/selftests/agent/paxosd/test_wal_fill: AGENT_WRAPS += pthread_create pthread
 $(B)/selftests/agent/paxosd/test_wal_summary: AGENT_WRAPS += segment_load
 # These play the kernel and the clock, too.
 $(B)/selftests/agent/paxosd/test_snapshot_large: AGENT_WRAPS += consumer_pull agent_now \
-	say_about fstatvfs
+	say_about fstatvfs clock_gettime
 $(B)/selftests/agent/paxosd/test_generation: AGENT_WRAPS += group_get
 $(B)/selftests/agent/paxosd/test_disk_thread: AGENT_WRAPS += netlink_fd log_space_keep \
 	log_space_begin group_records group_pull netlink_port group_disk_error

@@ -17,6 +17,7 @@
 #include "disk.h"
 #include "runtime/progress.h"
 #include "snapshot/flush.h"
+#include "base/clock.h"
 #include "storage/snapshot/source.h"
 #include "sync/snapshot/pace.h"
 #include "sync/snapshot/pull.h"
@@ -31,11 +32,12 @@ typeof(consumer_pull) __wrap_consumer_pull;
 typeof(agent_now) __wrap_agent_now;
 typeof(say_about) __wrap_say_about;
 typeof(fstatvfs) __wrap_fstatvfs;
+typeof(clock_gettime) __wrap_clock_gettime;
 
 static struct snapshot_content content;	/* too large for a stack */
 static struct snapshot_writer writer;
 static uint64_t now, left, room;
-static unsigned int said;
+static unsigned int said, sync_seconds;
 static char error[WAL_ERROR_SIZE];
 static int directory;
 static char *path;
@@ -57,6 +59,15 @@ int __wrap_consumer_pull(struct netlink *netlink, uint32_t group, uint32_t agent
 uint64_t __wrap_agent_now(void)
 {
 	return now;
+}
+
+int __wrap_clock_gettime(clockid_t clock, struct timespec *at)
+{
+	static time_t seconds;
+
+	(void)clock;
+	*at = (struct timespec){ .tv_sec = seconds += sync_seconds };
+	return 0;
 }
 
 void __wrap_say_about(int level, struct say_about about, const char *format, ...)
@@ -114,10 +125,16 @@ static int pull(uint64_t size)
 static void it_is_synced_in_steps(void **state)
 {
 	(void)state;
-	disk_fail(DISK_FDATASYNC, 2, EIO);
-	assert_int_equal(pull(3 * FLUSH_STEP), -1);
-	assert_in_range(writer.at, 2 * FLUSH_STEP, 2 * FLUSH_STEP + MIB);
+	disk_fail(DISK_FDATASYNC, 7, EIO);
+	assert_int_equal(pull(4 * FLUSH_STEP), -1);
+	assert_in_range(writer.at, 3 * FLUSH_STEP, 3 * FLUSH_STEP + MIB);
 	assert_non_null(strstr(writer.error, strerror(EIO)));
+	snapshot_abandon(&writer);
+	sync_seconds = 1;
+	disk_fail(DISK_FDATASYNC, 7, EIO);
+	assert_int_equal(pull(FLUSH_STEP), -1);
+	assert_in_range(writer.at, 3 * MIB, 4 * MIB);
+	sync_seconds = 0;
 }
 
 static void it_leaves_room_for_the_log_and_logs_its_progress(void **state)

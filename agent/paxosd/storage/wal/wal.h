@@ -370,6 +370,7 @@ struct wal_index;
  * @filler: writes more of them; @spare must stay open while it runs
  * @ahead: like @zeroed, of @fd
  * @plain: writing zeros has failed, and is not tried again
+ * @strained: large batches take all that the disk can write, so no zeros are written
  * @durable: the file "durable", or -1
  * @unnoted: it names an earlier end
  * @unmarked: the same of what the disk has of it
@@ -421,6 +422,7 @@ struct wal {
 	struct wal_filler filler;
 	uint64_t ahead;
 	bool plain;
+	bool strained;
 	int durable;
 	bool unnoted;
 	bool unmarked;

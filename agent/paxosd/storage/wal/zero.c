@@ -10,7 +10,8 @@
  *
  * The zeros compete with votes for the disk. So under load each batch allows one
  * small write, PACE times its own size. Members begin at different places of their
- * segments, so that they take turns and a quorum is seldom slowed.
+ * segments, so that they take turns and a quorum is seldom slowed. A disk that large
+ * batches saturate gets none.
  */
 
 #include <errno.h>
@@ -101,7 +102,7 @@ static uint64_t zero_allowance(const struct wal *wal)
 {
 	const unsigned int turn = wal->identity.member % TURNS;
 
-	if (wal->end.offset <= wal->size / (TURNS + 1) * turn)
+	if (wal->strained || wal->end.offset <= wal->size / (TURNS + 1) * turn)
 		return 0;
 	return (wal->end.offset - wal->last.offset) * PACE;
 }
@@ -169,7 +170,7 @@ static bool zero_segment_is_due(const struct wal *wal)
 
 bool wal_zero_is_due(const struct wal *wal)
 {
-	return !wal->plain && !wal->failed &&
+	return !wal->plain && !wal->failed && !wal->strained &&
 	       (zero_segment_is_due(wal) ||
 		(zero_spare_is_blank(wal) && !zero_spare_has_thread(wal)));
 }

@@ -2,8 +2,12 @@
 #include <inttypes.h>
 #include <sys/param.h>
 #include "runtime/warnings.h"
+#include "snapshot/file.h"
 #include "sync/replica.h"
 #include "sync/snapshot/pace.h"
+
+#define NOTICE_MS	200	/* besides two intervals, until the others know that one has begun */
+#define OVERDUE		4	/* times the usual distance */
 
 /* The index counts whole blocks, and knows what earlier lives have written. */
 bool pace_is_due(uint64_t slot, uint64_t size)
@@ -12,6 +16,25 @@ bool pace_is_due(uint64_t slot, uint64_t size)
 
 	return grown >= atomic_load(&replica.snapshots.after) &&
 	       grown >= pace_distance(size);
+}
+
+/*
+ * All logs grow alike, so snapshots become due together. They are written one after the other,
+ * the lowest id first, so that the other disks are free for votes.
+ */
+bool pace_has_turn(uint64_t slot, uint64_t size, uint64_t due)
+{
+	const struct snapshots *shared = &replica.snapshots;
+	const uint64_t lower = atomic_load(&transport.members) & ((1ULL << (process.config.self - 1)) - 1);
+	const uint64_t notice = (2ULL * atomic_load(&process.interval) + NOTICE_MS) * 1000000;
+	const uint64_t grown = wal_index_since(&storage.index, slot);
+
+	/* A full log waits for a small snapshot, but only grows while there is no large one. */
+	if (atomic_load(&shared->wanted) && (size < SNAPSHOT_LARGE || grown >= pace_log_space(size)))
+		return true;
+	return grown >= OVERDUE * MAX(atomic_load(&shared->after), pace_distance(size)) ||
+	       agent_now() >= MAX(due, atomic_load(&shared->other_saves) + notice) +
+			      __builtin_popcountll(lower) * notice;
 }
 
 /* Under load, up to Memory bytes of the log are not recorded as chosen, and cannot be trimmed. */

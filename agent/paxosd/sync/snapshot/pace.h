@@ -34,5 +34,7 @@ static inline uint64_t pace_next_size(uint64_t size)
 void pace_check_room(uint64_t free);
 /* Has the log grown enough since the snapshot at @slot, of @size bytes? */
 bool pace_is_due(uint64_t slot, uint64_t size);
+/* The next one is @due since then. Is it this member's turn, or can it wait no longer? */
+bool pace_has_turn(uint64_t slot, uint64_t size, uint64_t due);
 
 #endif

@@ -248,7 +248,9 @@ static int take_begun(struct snapshot *snapshot,
 	if (begun->slot == snapshot->content.about.slot &&
 	    !is_fresh(snapshot, &begun->consumers))
 		return 0;
+	atomic_store(&replica.snapshots.saving, true);
 	result = save(snapshot, &writer, begun, unused);
+	atomic_store(&replica.snapshots.saving, false);
 	snapshot_abandon(&writer);
 	snapshot->wasted = result ? writer.at : 0;
 	return result ?: 1;
@@ -308,11 +310,11 @@ static int take(struct snapshot *snapshot)
 }
 
 /* A new consumer gets its first snapshot soon, to keep its state safe. */
-static bool is_due(const struct snapshot *snapshot)
+static bool is_due(struct snapshot *snapshot)
 {
 	const struct snapshots *shared = &replica.snapshots;
 	const uint64_t sought = atomic_load(&shared->sought);
-	const uint64_t slot = snapshot->content.about.slot;
+	const uint64_t slot = snapshot->content.about.slot, size = snapshot->content.size;
 	bool saves = false, fresh = is_fresh(snapshot, &snapshot->consumers);
 	unsigned int i;
 
@@ -320,13 +322,16 @@ static bool is_due(const struct snapshot *snapshot)
 		saves |= snapshot->consumers.list[i].saves;
 	fresh |= sought > slot && sought <= snapshot->consumers.commit &&
 		 atomic_load(&shared->stands);
+	if (atomic_load(&shared->wanted) ||
+	    (saves && snapshot->consumers.commit > slot && pace_is_due(slot, size)))
+		snapshot->due = snapshot->due ?: agent_now();
+	else
+		snapshot->due = 0;
 	return snapshot->consumers.commit &&
 	       (!snapshot->failed ||
 		agent_now() - snapshot->failed >=
 			RETRY_NS + snapshot->wasted * RETRY_BYTE_NS) &&
-	       (fresh || atomic_load(&shared->wanted) ||
-		(saves && snapshot->consumers.commit > slot &&
-		 pace_is_due(slot, snapshot->content.size)));
+	       (fresh || (snapshot->due && pace_has_turn(slot, size, snapshot->due)));
 }
 
 static uint32_t requests(struct snapshots *shared)

@@ -31,6 +31,8 @@
  * @fetching: the transfer thread is copying one from another member
  * @fetched: it has copied one; the snapshot thread clears this
  * @unpruned: a new one is being verified, and the oldest is not deleted yet
+ * @saving: one is being written
+ * @other_saves: when another member last said that of itself
  * @after: SnapshotAfter
  * @kept: SnapshotsKept
  * @digests: for comparing the consumers' state
@@ -55,6 +57,8 @@ struct snapshots {
 	atomic_bool fetching;
 	atomic_bool fetched;
 	atomic_bool unpruned;
+	atomic_bool saving;
+	_Atomic uint64_t other_saves;
 	_Atomic uint64_t after;
 	_Atomic uint32_t kept;
 	struct digests digests;
@@ -77,6 +81,7 @@ struct snapshots {
  * @seen: subsystems that had state in this kernel since the agent started
  * @store_stale: the store has stopped in this kernel for lack of a snapshot
  * @requested: since when a person's request is being served, or 0
+ * @due: since when the next one waits for its turn, or 0
  * @tried: when it was last tried to load a missing one
  * @told_missing: when a failure of that was last logged, 0: it does not fail
  * @damaged: highest slot of a damaged file that was logged
@@ -99,6 +104,7 @@ struct snapshot {
 	struct names seen;
 	bool store_stale;
 	uint64_t requested;
+	uint64_t due;
 	uint64_t tried;
 	uint64_t told_missing;
 	uint64_t damaged;
