@@ -13,7 +13,7 @@ void paxos_handle_done(struct paxos_handle *handle,
 }
 
 /* If the group is deleted, callers are told that instead. */
-static bool handle_halted(const struct paxos_handle *handle, bool vital)
+bool paxos_handle_halted(const struct paxos_handle *handle, bool vital)
 {
 	const struct paxos_group *group = handle->group;
 
@@ -35,7 +35,7 @@ static int handle_propose(struct paxos_handle *handle,
 	if (err)
 		return err;
 	/* it would not see what becomes of its value */
-	if (handle->ops && unlikely(handle_halted(handle, request->vital))) {
+	if (handle->ops && unlikely(paxos_handle_halted(handle, request->vital))) {
 		paxos_handle_put(handle);
 		return -EBADMSG;
 	}
@@ -251,7 +251,7 @@ static int handle_applied(struct paxos_handle *handle, u64 slot)
 	int ret;
 
 	paxos_group_lock(group);
-	if (handle_halted(handle, false))
+	if (paxos_handle_halted(handle, false))
 		ret = -EBADMSG;
 	else if (!handle->ops || handle->applied >= slot)
 		ret = 1;
@@ -288,7 +288,7 @@ static int handle_read(struct paxos_handle *handle,
 
 	paxos_group_lock(group);
 	request->handle = handle;
-	err = handle_halted(handle, false) ? -EBADMSG : paxos_handle_begin(handle);
+	err = paxos_handle_halted(handle, false) ? -EBADMSG : paxos_handle_begin(handle);
 	if (!err) {
 		list_add_tail(&request->mine, &handle->requests);
 		err = paxos_request_read(group, request, deadline);

@@ -18,8 +18,11 @@
 #include <linux/workqueue.h>
 #include <linux/paxos.h>
 #include <uapi/linux/paxos.h>
+#include "core/config.h"
 #include "core/value.h"
 
+struct paxos_asker;
+struct paxos_core;
 struct paxos_group;
 struct paxos_seen;
 
@@ -189,12 +192,17 @@ struct paxos_consumer {
  * @context: from paxos_open()
  * @queue: for @work; NULL without @ops
  * @work: makes the callbacks (apply.c)
+ * @answer: calls &paxos_handle_ops.answer
+ * @topic: of its queries: a hash of its name
  * @bytes: the value that apply() is given; used by @work only. It is a copy: a
  *         reference could keep the value for longer than the group, against
  *         whose memory it counts
  * @node: in &paxos_consumers.handles, with @ops only. The group's lock protects the
  *        fields from here to @stopped
  * @requests: under way
+ * @queries: that wait for @answer (query.c)
+ * @n_queries: how many those are
+ * @queried: the last one of each member
  * @closing: nothing new is begun
  * @reserves: see paxos_reserve()
  * @lazy: see paxos_eager()
@@ -216,10 +224,15 @@ struct paxos_handle {
 	void *context;
 	struct workqueue_struct *queue;
 	struct work_struct work;
+	struct work_struct answer;
+	u64 topic;
 	u8 *bytes;
 
 	struct list_head node;
 	struct list_head requests;
+	struct list_head queries;
+	u32 n_queries;
+	struct paxos_origin queried[PAXOS_MEMBERS_MAX];
 	bool closing;
 	bool reserves;
 	bool lazy;
@@ -270,6 +283,14 @@ void paxos_handles_started(struct paxos_group *group);
 int paxos_handle_begin(struct paxos_handle *handle);
 void paxos_handle_put(struct paxos_handle *handle);
 
+/* query.c: group locked */
+bool paxos_asked(struct paxos_core *core, const struct paxos_asker *asker, u64 topic,
+		 const void *bytes, u32 len);
+/* query.c: process context */
+void paxos_queries_init(struct paxos_handle *handle);
+
+/* api.c: group locked */
+bool paxos_handle_halted(const struct paxos_handle *handle, bool vital);
 /* api.c: softirqs off, no lock */
 void paxos_handle_done(struct paxos_handle *handle,
 		       struct paxos_request *request);

@@ -88,6 +88,7 @@ static struct paxos_handle *handle_new(const struct paxos_handle_ops *ops,
 	init_completion(&handle->idle);
 	if (!ops)
 		return handle;
+	paxos_queries_init(handle);
 	handle->bytes = kvmalloc(PAXOS_VALUE_MAX, GFP_KERNEL_ACCOUNT);
 	handle->queue = alloc_workqueue("paxos_%s",
 					WQ_MEM_RECLAIM | WQ_UNBOUND, 0,
@@ -323,8 +324,10 @@ void paxos_close(struct paxos_handle *handle)
 	paxos_shut(handle);
 	paxos_handle_put(handle);
 	wait_for_completion(&handle->idle);
-	if (handle->ops)
+	if (handle->ops) {
+		flush_work(&handle->answer);
 		paxos_consumer_quiet(&handle->consumer);
+	}
 	cancel_work_sync(&handle->work);
 	if (handle->ops)
 		paxos_consumer_close(&handle->consumer);

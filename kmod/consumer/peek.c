@@ -4,6 +4,8 @@
 
 /* linux/paxos.h: a look at values that a slow apply() has yet to get. */
 
+#define STUCK_US	(10 * USEC_PER_SEC)
+
 /**
  * paxos_chosen() - how far this member knows what was chosen
  * @handle: of the group
@@ -36,21 +38,23 @@ static u64 peek_end(const struct paxos_handle *handle)
 	return min(core->commit, handle->applied + core->settings.log_size / 2);
 }
 
-static int peek(struct paxos_handle *handle, u64 *slot, void *bytes, u32 size)
+/* -ESTALE: the next one cannot be shown; -ENODATA: there is none up to @end. */
+static int peek(struct paxos_handle *handle, u64 *slot, u64 end, void *bytes, u32 size)
 {
 	struct paxos_group *group = handle->group;
 	const struct paxos_core *core = &group->core;
 	const struct paxos_value *value;
-	u64 at = max(*slot, handle->applied + 1), end = peek_end(handle);
+	u64 at = max(*slot, handle->applied + 1);
 
 	if (handle->closing || group->dead || group->divergence.halted ||
 	    at < core->log.first)
-		return -ENODATA;
+		return -ESTALE;
 	for (; at <= end; at++) {
-		if (!test_bit(at & (core->settings.log_size - 1), group->consumer.deliverable))
+		if (at <= core->commit &&
+		    !test_bit(at & (core->settings.log_size - 1), group->consumer.deliverable))
 			continue;
 		value = paxos_log_entry(&core->log, at)->value;
-		if (value->kind == PAXOS_CONFIG)
+		if (value->kind != PAXOS_DATA)
 			continue;
 		*slot = at;
 		memcpy(bytes, value->bytes, min(value->len, size));
@@ -79,8 +83,35 @@ int paxos_peek(struct paxos_handle *handle, u64 *slot, void *bytes, u32 size)
 	int len;
 
 	paxos_group_lock(handle->group);
-	len = peek(handle, slot, bytes, size);
+	len = peek(handle, slot, peek_end(handle), bytes, size);
+	paxos_group_unlock(handle->group);
+	return len < 0 ? -ENODATA : len;
+}
+EXPORT_SYMBOL_GPL(paxos_peek);
+
+/**
+ * paxos_peek_proposed() - on the leader, copy a value that is chosen or may be
+ * @handle: as for paxos_peek()
+ * @slot: as for paxos_peek()
+ * @bytes: as for paxos_peek()
+ * @size: as for paxos_peek()
+ *
+ * Other members may know that a value is chosen before the leader does. So an answer to
+ * paxos_query() must allow for all of these. They stay as they are while paxos_reign() does.
+ *
+ * Context: As paxos_peek().
+ * Return: the length of the whole value; -ENODATA: there is no further one; -ESTALE: this
+ * member does not lead, no longer holds the next one, or has been in one callback for 10 s.
+ */
+int paxos_peek_proposed(struct paxos_handle *handle, u64 *slot, void *bytes, u32 size)
+{
+	const struct paxos_core *core = &handle->group->core;
+	int len = -ESTALE;
+
+	paxos_group_lock(handle->group);
+	if (core->role == PAXOS_LEADER && (!handle->busy || paxos_now() < handle->busy + STUCK_US))
+		len = peek(handle, slot, core->next_slot - 1, bytes, size);
 	paxos_group_unlock(handle->group);
 	return len;
 }
-EXPORT_SYMBOL_GPL(paxos_peek);
+EXPORT_SYMBOL_GPL(paxos_peek_proposed);

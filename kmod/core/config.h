@@ -16,9 +16,11 @@
  * 5: members have generations
  * 6: nothing more. Every build that can be a member knows it, so whatever else came
  *    with levels 1 to 6 is used at any level
+ * 7: queries, and with them leases that are renewed in the leader's memory
  */
-#define PAXOS_LEVEL		6
+#define PAXOS_LEVEL		7
 
+#define PAXOS_LEVEL_QUERIES	7	/* query.c */
 #define PAXOS_LEVEL_GENERATIONS	5	/* members have generations: generation.c */
 #define PAXOS_GENERATION_MAX	0xffffff
 

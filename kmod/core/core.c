@@ -203,6 +203,10 @@ static enum paxos_drop message_dispatch(struct paxos_core *core,
 		return paxos_read_receive(core, message);
 	case PAXOS_READ_REPLY:
 		return paxos_read_reply(core, message);
+	case PAXOS_QUERY:
+		return paxos_query_receive(core, message);
+	case PAXOS_QUERY_REPLY:
+		return paxos_query_reply(core, message);
 	case PAXOS_VOTE:
 		return paxos_tally_vote(core, message);
 	case PAXOS_WAIT:
@@ -278,6 +282,7 @@ enum paxos_drop paxos_core_receive(struct paxos_core *core,
 {
 	struct paxos_peer *peer;
 	enum paxos_drop drop;
+	bool suspected;
 
 	if (message->to != core->settings.self)
 		return PAXOS_DROP_ADDRESSEE;
@@ -291,10 +296,10 @@ enum paxos_drop paxos_core_receive(struct paxos_core *core,
 		peer = &core->peers[message->from];
 		if (core->barred & paxos_member_bit(message->from))
 			return receive_barred(core, message);
+		suspected = core->vouched && core->settings.durability == PAXOS_SYNC &&
+			    core->settings.instance && paxos_revert_suspected(core, message);
 		peer->heard = core->now;
-		if (core->vouched && core->settings.durability == PAXOS_SYNC &&
-		    core->settings.instance && paxos_revert_suspected(core, message) &&
-		    (message->epoch == core->config.epoch || any_epoch(message->type)))
+		if (suspected && (message->epoch == core->config.epoch || any_epoch(message->type)))
 			return PAXOS_DROP_UNVOUCHED;
 		peer->commit = max(peer->commit, message->commit);
 	}
@@ -347,6 +352,7 @@ void paxos_core_tick(struct paxos_core *core, u64 now)
 	paxos_learner_tick(core);
 	paxos_forward_tick(core);
 	paxos_read_tick(core);
+	paxos_queries_tick(core);
 	paxos_call_end(core);
 }
 

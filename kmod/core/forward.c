@@ -786,5 +786,6 @@ bool paxos_core_cancel(struct paxos_core *core, void *cookie, bool *sent)
 		core->n_reads--;
 		return true;
 	}
-	return false;
+	*sent = false;
+	return paxos_query_cancel(core, cookie);
 }

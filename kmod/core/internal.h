@@ -107,7 +107,7 @@ static inline bool paxos_message_asks(u8 type)
 {
 	return type == PAXOS_PREPARE || type == PAXOS_ACCEPT ||
 	       type == PAXOS_COMMIT || type == PAXOS_FETCH ||
-	       type == PAXOS_READ;
+	       type == PAXOS_READ || type == PAXOS_QUERY;
 }
 
 static inline bool paxos_batching(const struct paxos_core *core, u8 id)
@@ -323,6 +323,14 @@ void paxos_bulk_add(struct paxos_core *core, u32 len);
 
 /* done.c */
 void paxos_done_send(struct paxos_core *core);
+
+/* query.c */
+bool paxos_query_cancel(struct paxos_core *core, void *cookie);
+void paxos_queries_tick(struct paxos_core *core);
+void paxos_queries_end(struct paxos_core *core);
+enum paxos_drop paxos_query_receive(struct paxos_core *core,
+				    const struct paxos_message *message);
+enum paxos_drop paxos_query_reply(struct paxos_core *core, const struct paxos_message *message);
 
 /* read.c */
 void paxos_read_delivered(struct paxos_core *core);

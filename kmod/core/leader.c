@@ -36,6 +36,7 @@ void paxos_step_down(struct paxos_core *core)
 	core->yield_to = 0;
 	core->barrier = 0;
 	paxos_backlog_clear(core);
+	paxos_queries_end(core);
 }
 
 /* Somebody has promised a higher ballot (P1a): the next campaign beats it. */

@@ -30,6 +30,8 @@ enum paxos_type {
 	PAXOS_VOTE,		/* durable votes, to a follower that waits */
 	PAXOS_WAIT,		/* follower to leader: "tell me at once" */
 	PAXOS_ACK,		/* which datagrams came: flow.h; not for the core */
+	PAXOS_QUERY,		/* to the leader's consumer; voters confirm its ballot */
+	PAXOS_QUERY_REPLY,
 	PAXOS_TYPES,
 };
 
@@ -62,8 +64,8 @@ enum paxos_drop {
 };
 
 /**
- * struct paxos_item - one slot in a Promise, Accept, Chosen or Forward
- * @slot: 0 in Forward
+ * struct paxos_item - one slot in a Promise, Accept or Chosen; the value of a Forward or Query
+ * @slot: 0 in Forward and Query
  * @ballot: in which it was accepted (Promise, Chosen) or is proposed (Accept)
  * @origin: see struct paxos_origin
  * @len: length of the value in bytes
@@ -167,6 +169,12 @@ struct paxos_message {
 			u64 id;
 			u64 slot;	/* Read_reply: the highest accepted */
 		} read;
+		struct {
+			u64 incarnation;	/* of whoever asks */
+			u64 id;
+			u64 slot;	/* of the leader's answer; 0: there is none */
+			u64 number;	/* Query: the topic; reply: the answer */
+		} query;
 		struct {
 			u64 incarnation;	/* 0: sender not started */
 		} probe;

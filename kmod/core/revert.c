@@ -11,6 +11,8 @@
  * - Another member reports a lower commit than before. It is told what is known of its disk
  *   before it gets its answer. This is mostly reordering, so nothing waits.
  * - A value was chosen under this member's origin that it has not proposed (forward.c).
+ *
+ * What a leader has answered to queries is on no disk, so a leap also ends its reign.
  */
 #define SKEW_SHIFT	16
 #define LEAP		(1000000 >> SKEW_SHIFT)
@@ -42,6 +44,8 @@ static void revert_compare_clocks(struct paxos_core *core, const struct paxos_me
 	if (*before && (u16)(skew - *before + DELAY) > DELAY + LEAP) {
 		core->unheard |= paxos_member_bit(message->from);
 		core->unheard_until = core->now + PAXOS_SILENCE_US;
+		/* If that member had restarted or paused instead, it would have been silent. */
+		core->leaps += core->peers[message->from].heard + PAXOS_SILENCE_US > core->now;
 		/* The others may know more than this one. */
 		core->witness_due = min(core->witness_due, core->now + PAXOS_PAUSE_US);
 		paxos_wake(core, core->witness_due);

@@ -63,6 +63,8 @@ static const struct {
 	[PAXOS_VOTE]       = { sizeof(struct paxos_wire_vote), 0, 0, 0, 3 },
 	[PAXOS_WAIT]       = { sizeof(struct paxos_wire_wait), 0, 0, 0, 3 },
 	[PAXOS_ACK]        = { sizeof(struct paxos_wire_ack), 0, 0, 0, 3 },
+	[PAXOS_QUERY]      = { sizeof(struct paxos_wire_query), 1, 1, 0, 5 },
+	[PAXOS_QUERY_REPLY] = { sizeof(struct paxos_wire_query), 0, 0, 0, 5 },
 };
 
 /* The length of @message when it is encoded. */
@@ -146,6 +148,16 @@ static u8 *encode_body(const struct paxos_message *message, u8 *at)
 			.incarnation = cpu_to_le64(message->read.incarnation),
 			.id = cpu_to_le64(message->read.id),
 			.slot = cpu_to_le64(message->read.slot),
+		};
+		return wire_put(at, &body, sizeof(body));
+	}
+	case PAXOS_QUERY:
+	case PAXOS_QUERY_REPLY: {
+		struct paxos_wire_query body = {
+			.incarnation = cpu_to_le64(message->query.incarnation),
+			.id = cpu_to_le64(message->query.id),
+			.slot = cpu_to_le64(message->query.slot),
+			.number = cpu_to_le64(message->query.number),
 		};
 		return wire_put(at, &body, sizeof(body));
 	}
@@ -337,6 +349,7 @@ static void decode_body(const u8 *at, struct paxos_message *message)
 		struct paxos_wire_chosen chosen;
 		struct paxos_wire_done done;
 		struct paxos_wire_read read;
+		struct paxos_wire_query query;
 		struct paxos_wire_probe probe;
 		struct paxos_wire_path path;
 		struct paxos_wire_witness witness;
@@ -383,6 +396,13 @@ static void decode_body(const u8 *at, struct paxos_message *message)
 		message->read.incarnation = le64_to_cpu(wire.read.incarnation);
 		message->read.id = le64_to_cpu(wire.read.id);
 		message->read.slot = le64_to_cpu(wire.read.slot);
+		break;
+	case PAXOS_QUERY:
+	case PAXOS_QUERY_REPLY:
+		message->query.incarnation = le64_to_cpu(wire.query.incarnation);
+		message->query.id = le64_to_cpu(wire.query.id);
+		message->query.slot = le64_to_cpu(wire.query.slot);
+		message->query.number = le64_to_cpu(wire.query.number);
 		break;
 	case PAXOS_PROBE:
 	case PAXOS_PROBE_REPLY:
@@ -459,6 +479,9 @@ static bool check_body(const struct paxos_message *message)
 	case PAXOS_READ:
 	case PAXOS_READ_REPLY:
 		return message->read.incarnation && message->read.id;
+	case PAXOS_QUERY:
+	case PAXOS_QUERY_REPLY:
+		return message->ballot && message->query.incarnation && message->query.id;
 	case PAXOS_PROBE:
 	case PAXOS_PROBE_REPLY:
 		return message->stamp;
@@ -518,7 +541,7 @@ static bool check_item(const struct paxos_message *message,
 		       item->ballot == message->ballot;
 	case PAXOS_CHOSEN:
 		return item->slot > before && item->ballot;
-	default:	/* Forward */
+	default:	/* Forward, Query */
 		return !item->slot && !item->ballot && origin->member &&
 		       item->kind != PAXOS_CONFIG;
 	}

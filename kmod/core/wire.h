@@ -32,6 +32,8 @@
  * was 0 before, names further proposals: each bit i says that the next seq is in slot + 1 + i.
  * It also brings PAXOS_STAMP_MORE.
  *
+ * Version 5 brings Query and its reply. They are sent from PAXOS_LEVEL_QUERIES on.
+ *
  * An encrypted datagram has PAXOS_WIRE_SEALED in its version, which builds without
  * encryption do not know. It is made of a plain one, outside the core (net/seal.c):
  *
@@ -40,7 +42,7 @@
  * The cipher is XChaCha20-Poly1305. The first 16 bytes are its associated data, and
  * its nonce is seal.prefix followed by the counter.
  */
-#define PAXOS_WIRE_VERSION	4	/* 2: Path, parts, Witness */
+#define PAXOS_WIRE_VERSION	5	/* 2: Path, parts, Witness */
 #define PAXOS_WIRE_MARKED	3	/* marks, Ack, Vote, Wait */
 #define PAXOS_WIRE_BATCHED	4	/* a Forward or Done for several proposals */
 #define PAXOS_WIRE_SEALED	0x80
@@ -123,6 +125,13 @@ struct paxos_wire_read {
 	__le64 incarnation;
 	__le64 id;
 	__le64 slot;
+};
+
+struct paxos_wire_query {
+	__le64 incarnation;
+	__le64 id;
+	__le64 slot;
+	__le64 number;
 };
 
 struct paxos_wire_probe {

@@ -23,6 +23,8 @@ static const struct paxos_ops group_ops = {
 	.deliver = paxos_deliver,
 	.proposed = paxos_ended,
 	.read_done = paxos_read_ended,
+	.asked = paxos_asked,
+	.answered = paxos_query_ended,
 	.event = paxos_event,
 };
 

@@ -280,6 +280,10 @@ int paxos_request_noop(struct paxos_group *group, struct paxos_request *request,
 		       struct paxos_stages *stages, u32 timeout_ms);
 int paxos_request_read(struct paxos_group *group,
 		       struct paxos_request *request, u64 deadline);
+int paxos_request_query(struct paxos_group *group, struct paxos_query *query, u64 topic,
+			const void *bytes, u32 len, u32 timeout_ms);
+void paxos_query_ended(struct paxos_core *core, void *cookie, enum paxos_outcome outcome,
+		       u64 slot, u64 answer);
 bool paxos_request_cancel(struct paxos_group *group,
 			  struct paxos_request *request);
 void paxos_ended(struct paxos_core *core, void *cookie,

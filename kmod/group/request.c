@@ -58,6 +58,14 @@ void paxos_read_ended(struct paxos_core *core, void *cookie,
 		    core->config.q1);
 }
 
+/* ops->answered */
+void paxos_query_ended(struct paxos_core *core, void *cookie, enum paxos_outcome outcome,
+		       u64 slot, u64 answer)
+{
+	container_of((struct paxos_request *)cookie, struct paxos_query, request)->answer = answer;
+	request_end(paxos_core_group(core), cookie, outcome, slot, core->config.q2);
+}
+
 /* -EUNATCH: without an agent this member takes no part; or -ESHUTDOWN. */
 int paxos_group_able(const struct paxos_group *group)
 {
@@ -152,6 +160,20 @@ int paxos_request_read(struct paxos_group *group,
 	if (!err)
 		paxos_count(group->stats, PAXOS_COUNT_READS);
 	return err;
+}
+
+/* Like paxos_query(). */
+int paxos_request_query(struct paxos_group *group, struct paxos_query *query, u64 topic,
+			const void *bytes, u32 len, u32 timeout_ms)
+{
+	const u64 now = paxos_now();
+	int err = paxos_group_able(group);
+
+	if (err && !(err == -EUNATCH && query->request.vital))
+		return err;
+	group->core.noise = __hash_32(group->core.noise + random_get_entropy());
+	return paxos_core_query(&group->core, topic, bytes, len,
+				now + (u64)timeout_ms * USEC_PER_MSEC, &query->request, now);
 }
 
 /* End @request now. Returns false if it has ended already. */

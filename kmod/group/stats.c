@@ -28,6 +28,8 @@ static const char * const type_names[PAXOS_TYPES] = {
 	[PAXOS_VOTE] = "vote",
 	[PAXOS_WAIT] = "wait",
 	[PAXOS_ACK] = "ack",
+	[PAXOS_QUERY] = "query",
+	[PAXOS_QUERY_REPLY] = "query-reply",
 };
 
 static const char * const count_names[] = {

@@ -31,7 +31,9 @@
 			 { PAXOS_WITNESS_REPLY, "witness-reply" },	\
 			 { PAXOS_VOTE, "vote" },			\
 			 { PAXOS_WAIT, "wait" },			\
-			 { PAXOS_ACK, "ack" })
+			 { PAXOS_ACK, "ack" },			\
+			 { PAXOS_QUERY, "query" },		\
+			 { PAXOS_QUERY_REPLY, "query-reply" })
 
 #define paxos_show_drop(reason)				\
 	__print_symbolic(reason,			\

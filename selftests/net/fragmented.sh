@@ -48,7 +48,7 @@ reads_return_what_was_written_before() {
 	need_module paxos_kv
 	cluster up 3 --mtu 9000
 	for i in 1 2 3; do
-		until_true is "$i" level 6
+		until_true is "$i" level 7
 	done
 	new_value 32000
 	kv 1 put old/large -f "$work/value"

@@ -52,7 +52,7 @@ a_server_is_elected() {
 	cluster up 3
 	echo 'Priority = 0' >>"$PAXOS_RUN/3.conf"
 	reload 3
-	until_true is 1 level 6
+	until_true is 1 level 7
 	until_true a_server_leads
 }
 

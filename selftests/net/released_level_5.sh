@@ -25,7 +25,7 @@ opens() {
 	for i in 1 2 3; do
 		until_true all_vote "$i"
 	done
-	until_true is "$2" level 6
+	until_true is "$2" level 7
 	same "$1/generations" answer_generations "$2"
 	same "$1/store" answer_large_store "$2"
 }

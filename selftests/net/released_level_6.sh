@@ -27,7 +27,7 @@ opens() {
 	cluster start 1 2 3
 	for i in 1 2 3; do
 		until_true on "$i" paxosctl propose -t 2s "from $i"
-		until_true is "$i" level 6
+		until_true is "$i" level 7
 	done
 }
 

@@ -34,8 +34,8 @@
  * keeps its leader: an election needs the agents. See api.md. paxos_propose_vital()
  * needs no agent on this host.
  *
- * Limits: PAXOS_VALUE_MAX bytes for a value; 1024 proposals and 64 reads under
- * way for each group on this host, of which paxos_reserve() sets PAXOS_RESERVE
+ * Limits: PAXOS_VALUE_MAX bytes for a value; 1024 proposals, 64 reads and 64 queries
+ * under way for each group on this host, of which paxos_reserve() sets PAXOS_RESERVE
  * proposals aside. If a consumer needs slots that the group no
  * longer holds in memory (GROUP_ADD: log size and bytes), the agent brings them
  * from its disk. If the disk does not have them, or there is no disk
@@ -54,6 +54,8 @@ struct paxos_snapshot;
 #define PAXOS_SMALL		1024	/* bytes that overtake bulk data on an upgraded leader */
 #define PAXOS_RESERVE		128	/* proposals; see paxos_reserve() */
 #define PAXOS_VITAL_MAX		128	/* bytes; see paxos_propose_vital() */
+#define PAXOS_QUERY_MAX		512	/* bytes; see paxos_query() */
+#define PAXOS_ANSWER_BITS	62	/* of its answer */
 #define PAXOS_NAME_MAX		15	/* bytes of a consumer's name */
 
 /* How a proposal ended. */
@@ -88,6 +90,17 @@ struct paxos_request {
 	struct list_head node;
 	struct list_head mine;
 	struct paxos_handle *handle;
+};
+
+/**
+ * struct paxos_query - a query under way: see paxos_query()
+ * @request: as for a proposal. It ends as chosen if the leader has answered, and otherwise as
+ *           not chosen. Its slot is then what &paxos_handle_ops.answer returned there
+ * @answer: what that has set
+ */
+struct paxos_query {
+	struct paxos_request request;
+	u64 answer;
 };
 
 /**
@@ -144,6 +157,10 @@ struct paxos_request {
  *        older than the state that it replaces
  * @digest_version: change it whenever @digest would return something else for
  *        the same state. Only digests of one version are compared
+ * @answer: the consumer of this name on some member has called paxos_query(). Each member
+ *        may be called, also twice, but only the leader's result is used. Set the low
+ *        PAXOS_ANSWER_BITS of *@answer, and return the last slot that the answer reflects;
+ *        or return 0 to say what a leader without this consumer does
  *
  * All but @name and @apply may be NULL. They are called in process context, one
  * at a time, and may sleep. A callback that does not return holds up the other
@@ -151,7 +168,8 @@ struct paxos_request {
  * callback may wait for paxos_read_barrier() or paxos_close() of its own
  * handle.
  *
- * Only @snapshot_save runs concurrently with the others. A consumer has the
+ * Only @snapshot_save and @answer run concurrently with the others.
+ * A consumer has the
  * first three snapshot operations or none of them. @snapshot_load is called
  * when this kernel no longer holds the slots that the consumer needs: at the
  * first slot to apply, or whenever the consumer has fallen that far behind.
@@ -172,6 +190,7 @@ struct paxos_handle_ops {
 	bool logged_views;
 	u64 (*digest)(void *context);
 	u32 digest_version;
+	u64 (*answer)(void *context, const void *bytes, u32 len, u64 *answer);
 };
 
 struct paxos_handle *paxos_open(struct net *net, u32 group, u64 first,
@@ -198,6 +217,10 @@ int paxos_read(struct paxos_handle *handle, struct paxos_request *request,
 int paxos_await(struct paxos_handle *handle, u64 slot, u32 timeout_ms);
 u64 paxos_chosen(struct paxos_handle *handle);
 int paxos_peek(struct paxos_handle *handle, u64 *slot, void *bytes, u32 size);
+int paxos_peek_proposed(struct paxos_handle *handle, u64 *slot, void *bytes, u32 size);
+int paxos_query(struct paxos_handle *handle, struct paxos_query *query, const void *bytes,
+		u32 len, u32 timeout_ms, bool vital);
+u64 paxos_reign(struct paxos_handle *handle);
 void paxos_eager(struct paxos_handle *handle, bool eager);
 void paxos_distance(struct paxos_handle *handle, u32 *us, u32 *bytes);
 bool paxos_leads(struct paxos_handle *handle);

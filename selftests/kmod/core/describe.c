@@ -21,6 +21,7 @@ static const char *const types[PAXOS_TYPES] = {
 	[PAXOS_VOTE] = "Vote",
 	[PAXOS_WAIT] = "Wait",
 	[PAXOS_ACK] = "Ack",
+	[PAXOS_QUERY] = "Query", [PAXOS_QUERY_REPLY] = "Query_reply",
 };
 
 static const char *const drops[PAXOS_CORE_DROPS] = {

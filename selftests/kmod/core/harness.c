@@ -330,7 +330,7 @@ static void end(struct paxos_core *core, void *cookie,
 			  outcome_name(outcome), (unsigned long long)slot);
 	h->ended = realloc(h->ended, (h->n_ended + 1) * sizeof(*h->ended));
 	e = &h->ended[h->n_ended++];
-	*e = (struct ended){ cookie, outcome, slot, read };
+	*e = (struct ended){ cookie, outcome, slot, read, 0 };
 	if (!h->cluster->trace)
 		return;
 	fprintf(h->cluster->trace, "  %u ends %s: %s", core->settings.self,
@@ -354,6 +354,24 @@ static void op_read_done(struct paxos_core *core, void *cookie,
 	    host_of(core)->delivered < slot)
 		broken("a read ends before its slot was delivered");
 	end(core, cookie, outcome, slot, true);
+}
+
+static bool op_asked(struct paxos_core *core, const struct paxos_asker *asker, u64 topic,
+		     const void *bytes, u32 len)
+{
+	host_of(core)->asker = *asker;
+	return host_of(core)->consumes;
+}
+
+static void op_answered(struct paxos_core *core, void *cookie, enum paxos_outcome outcome,
+			u64 slot, u64 answer)
+{
+	struct host *h = host_of(core);
+	const u32 before = h->n_ended;
+
+	end(core, cookie, outcome, slot, true);
+	if (h->n_ended > before)
+		h->ended[before].answer = answer;
 }
 
 static void op_event(struct paxos_core *core, enum paxos_event event,
@@ -413,6 +431,8 @@ static const struct paxos_ops ops = {
 	.deliver = op_deliver,
 	.proposed = op_proposed,
 	.read_done = op_read_done,
+	.asked = op_asked,
+	.answered = op_answered,
 	.event = op_event,
 };
 

@@ -46,6 +46,7 @@ struct ended {
 	enum paxos_outcome outcome;
 	u64 slot;
 	bool read;
+	u64 answer;		/* of a query */
 };
 
 struct seen_event {
@@ -78,6 +79,8 @@ struct host {
 	u32 pass_allocs;	/* let that many pass, */
 	u32 fail_allocs;	/* then refuse so many */
 	u32 most_values;	/* memory for so many, 0: any number */
+	bool consumes;		/* it takes queries, */
+	struct paxos_asker asker;	/* and this was the last */
 	struct ended *ended;
 	u32 n_ended;
 	struct seen_event *events;

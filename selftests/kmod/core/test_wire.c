@@ -4,7 +4,7 @@
 /* One of each type, with whatever its type adds. */
 static u8 long_value[PAXOS_VALUE_MAX];
 
-#define SAMPLES	28
+#define SAMPLES	30
 
 static u32 samples(struct paxos_message *m, struct paxos_item items[][3],
 		   struct paxos_range *ranges)
@@ -140,6 +140,18 @@ static u32 samples(struct paxos_message *m, struct paxos_item items[][3],
 	m[n++].wait.slot = 11;
 	m[n].type = PAXOS_ACK;
 	m[n++].ack.seen = PAXOS_NUMBER_MAX;
+	m[n].type = PAXOS_QUERY;
+	m[n].query.incarnation = 3;
+	m[n].query.id = 9;
+	m[n].query.number = 11;
+	m[n].count = 1;
+	m[n].items = items[n];
+	items[n++][0] = item_make(0, 0, 3, 1, "leases");
+	m[n].type = PAXOS_QUERY_REPLY;
+	m[n].query.incarnation = 3;
+	m[n].query.id = 9;
+	m[n].query.slot = 10;
+	m[n++].query.number = PAXOS_NUMBER_MAX;
 	assert_true(n <= SAMPLES);
 	return n;
 }
@@ -242,6 +254,10 @@ static void same_body(const struct paxos_message *in,
 		break;
 	case PAXOS_VOTE:
 		assert_memory_equal(&in->vote, &out->vote, sizeof(in->vote));
+		break;
+	case PAXOS_QUERY:
+	case PAXOS_QUERY_REPLY:
+		assert_memory_equal(&in->query, &out->query, sizeof(in->query));
 		break;
 	case PAXOS_WAIT:
 		assert_int_equal(in->wait.slot, out->wait.slot);
@@ -394,6 +410,9 @@ static void test_layout_of_each_type(void **state)
 		{ { .type = PAXOS_VOTE, .vote = { 1, 2, 3 } }, { 1, 2, 3 }, 3 },
 		{ { .type = PAXOS_WAIT, .wait = { 1 } }, { 1 }, 1 },
 		{ { .type = PAXOS_ACK, .ack = { 1 } }, { 1 }, 1 },
+		{ { .type = PAXOS_QUERY, .query = { 1, 2, 3, 4 }, .count = 1,
+		    .items = &item }, { 1, 2, 3, 4, ITEM }, 10 },
+		{ { .type = PAXOS_QUERY_REPLY, .query = { 1, 2, 3, 4 } }, { 1, 2, 3, 4 }, 4 },
 	};
 #undef ITEM
 	const size_t head = sizeof(struct paxos_wire_header);
@@ -552,6 +571,7 @@ static void test_version(void **state)
 			u8 byte = version;
 
 			if (version == PAXOS_WIRE_MARKED ||
+			    (messages[i].type >= PAXOS_QUERY && version == 5) ||
 			    (messages[i].type < PAXOS_VOTE &&
 			     version == (messages[i].type < PAXOS_PATH ? 1 : 2)))
 				continue;

@@ -135,6 +135,14 @@ void message_from(struct input *in, struct made *made, u64 near)
 		m->read.id = 1 + input_u8(in) % 4;
 		m->read.slot = slot;
 		break;
+	case PAXOS_QUERY:
+	case PAXOS_QUERY_REPLY:
+		m->query.incarnation = 1 + input_u8(in) % 3;
+		m->query.id = 1 + input_u8(in) % 4;
+		m->query.slot = slot;
+		m->count = m->type == PAXOS_QUERY;
+		item_from(in, &made->items[0], 0, 0);
+		break;
 	case PAXOS_PROBE:
 	case PAXOS_PROBE_REPLY:
 		m->stamp |= 1;
