@@ -15,8 +15,12 @@ static void event_apply(void *context, u64 slot, const void *bytes, u32 len)
 	err = kv_replica_apply(replica, slot, bytes, len, &result);
 	if (replica->error)
 		goto out;
-	if (!err && !result.status && result.lease)
+	if (!err && !result.status && (result.lease || result.type == KV_KEEP_ALL)) {
+		kv_reign_applied(replica, &result);
 		kv_renew_applied(replica, &result);
+	}
+	if (unlikely(READ_ONCE(replica->keeps.behind)))
+		kv_calls_renewed(replica, 0);
 	if (!err && result.deleted)
 		kv_held_applied(replica, slot);
 	if (!err)

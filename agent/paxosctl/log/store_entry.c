@@ -131,6 +131,9 @@ static void print_entry(const void *value, size_t length)
 		for (uint32_t i = 0; i < entry.number; i++)
 			print(" %llu", kv_entry_lease(&entry, i));
 		break;
+	case KV_KEEP_ALL:
+		print("lease keep all");
+		break;
 	case KV_FRAGMENT:
 		print("fragment %llu of %u of a transaction of %llu bytes", entry.only + 1,
 		      kv_fragment_last(entry.number) + 1, entry.number);

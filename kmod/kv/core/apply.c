@@ -3,6 +3,7 @@
 #include <linux/math64.h>
 #include <linux/minmax.h>
 #include "change.h"
+#include "inherited.h"
 
 /*
  * An entry is applied completely or not at all. Operations take effect one by
@@ -476,6 +477,20 @@ static void leases_keep(struct change *change, const struct kv_entry *entry)
 	change->steps += entry->number;
 }
 
+/* So no expiry that was proposed without knowing this entry takes effect after it. */
+static void leases_keep_all(struct change *change)
+{
+	struct kv_store *store = change->store;
+	const u64 start = kv_start(store);
+	struct kv_lease *lease;
+
+	for (lease = kv_lease_after(store, 0); lease; lease = kv_lease_next(lease)) {
+		if (!kv_lease_inherited(lease, start))
+			kv_lease_renew(store, lease, change->slot, lease->ttl);
+		kv_step(store, &change->steps, 1);
+	}
+}
+
 /* Delete the keys of @lease, which then ends with the entry. */
 int kv_change_revoke(struct change *change, struct kv_lease *lease)
 {
@@ -556,6 +571,9 @@ static int change_by(struct change *change, const struct kv_entry *entry)
 		return lease_keep(change, entry);
 	case KV_KEEPS:
 		leases_keep(change, entry);
+		return 0;
+	case KV_KEEP_ALL:
+		leases_keep_all(change);
 		return 0;
 	case KV_FRAGMENT:
 		if (entry->only == kv_fragment_last(entry->number))

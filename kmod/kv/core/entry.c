@@ -185,7 +185,7 @@ static inline u8 item_version(const struct kv_item *item, bool compare)
 	if (item->what <= KV_GET_RANGE)
 		return range_version(item->value_len, 2);
 	if (item->what >= KV_CLAIM)
-		return 6;
+		return KV_VERSION_QUEUES;
 	return item->what == KV_NUMBERED && item->number > KV_KEY_MAX - KV_DIGITS ? 5 : 4;
 }
 
@@ -199,6 +199,8 @@ static u8 numbers_version(enum kv_type type, u64 number, u64 only)
 {
 	if (type == KV_FRAGMENT)
 		return number > KV_TXN_MAX ? 5 : 4;
+	if (type == KV_KEEP_ALL)
+		return KV_VERSION_REIGNS;
 	if (type == KV_RETIME)
 		return 3;
 	if (type == KV_LIMIT && only)

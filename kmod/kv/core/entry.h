@@ -7,7 +7,7 @@
  * group, of at most KV_ENTRY_MAX bytes. All integers are little-endian.
  *
  *	entry	= header, numbers		grant, keep, revoke, compact,
- *						limit, history
+ *						limit, history, keep all
  *		| header, numbers, ttl		retime
  *		| header, counts, items		transaction: compares, "then"
  *						and "else" operations
@@ -37,7 +37,9 @@
 #include <linux/types.h>
 
 #define KV_MAGIC	0x564b5850	/* "PXKV" */
-#define KV_VERSION	6		/* the highest that is known */
+#define KV_VERSION	7		/* the highest that is known */
+#define KV_VERSION_QUEUES 6		/* of KV_CLAIM, KV_ACK and KV_RELEASE */
+#define KV_VERSION_REIGNS 7		/* of KV_KEEP_ALL */
 #define KV_RESERVES	2		/* see kv_ceiling() */
 #define KV_ENTRY_MAX	32768		/* PAXOS_VALUE_MAX */
 #define KV_TXN_MAX	1638400		/* of all fragments together */
@@ -88,6 +90,7 @@ enum kv_type {
 	KV_RETIME,	/* as KV_REVOKE, and a ttl in ms (version 3) */
 	KV_KEEPS,	/* 2 or more leases; keeps those that exist (version 4) */
 	KV_FRAGMENT,	/* number: bytes of all; only: which, from 0 (version 4) */
+	KV_KEEP_ALL,	/* number: its proposer's reign; spares inherited ones (version 7) */
 	KV_TYPES,
 };
 

@@ -21,7 +21,7 @@ static bool lease_inherited(const struct kv_store *store, u64 start, u64 id)
 	if (!store)
 		return true;
 	lease = kv_lease_find(store, id);
-	return lease && lease->renewed < start;
+	return lease && kv_lease_inherited(lease, start);
 }
 
 /**

@@ -210,7 +210,9 @@ struct kv_moving {
  *                  part of the state
  * @views: struct kv_view, of those that are pinned
  * @ahead: the last slot that kv_ahead() has seen
- * @doubt: the last one of these that may end a lease
+ * @foreseen: the same for kv_foresee(); the caller resets it if open slots may have changed
+ * @doubt: the last one of either that may end a lease
+ * @unseen: the last one that was too long for kv_foresee(), and may end any claim
  * @numbered: where kv_apply() builds the key of an item after KV_NUMBERED
  * @queue: where it builds the keys of a queue's item
  * @reclaimed: @applied when kv_reclaim() last freed all garbage
@@ -254,7 +256,9 @@ struct kv_store {
 	bool limit_said;
 	struct list_head views;
 	u64 ahead;
+	u64 foreseen;
 	u64 doubt;
+	u64 unseen;
 	union {
 		u8 numbered[KV_LONG_KEY_MAX];
 		struct kv_queue queue;
@@ -329,6 +333,8 @@ int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 u64 kv_digest(const struct kv_store *store);
 
 /* ahead.c */
+void kv_foresee(struct kv_store *store, u64 slot, const void *bytes, u32 len);
+bool kv_lease_lasts(const struct kv_store *store, const struct kv_lease *lease);
 int kv_ahead(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 	     struct kv_result *result);
 

@@ -85,7 +85,7 @@ void kv_fence_lose(struct kv_fence *fence)
 }
 
 /**
- * kv_fence_kept() - a keep was chosen
+ * kv_fence_kept() - a keep was chosen, or the leader has renewed the lease in memory
  * @fence: of this host
  * @lease: that the keep names
  * @sent: when it was sent

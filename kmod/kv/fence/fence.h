@@ -37,7 +37,9 @@ struct fence_keep {
  * @taken: a program wants the lease; protected by kv_replica.fence_mutex
  * @timer: sends keeps, and watches the lease's age
  * @keep_at: when it sends the next one
- * @n_keeps: how many it has sent
+ * @queried: when it has sent a query whose success it has yet to check, or 0
+ * @settled: queries will do. A new lease and a change of its time need keeps in the log
+ * @n_keeps: how many it has proposed
  * @keeps: the last ones; protected by kv_replica.lock
  * @wanted: the time that the lease is to have; set under both mutexes of the store
  * @asked: the renewal that the last KV_RETIME named; protected by kv_replica.mutex
@@ -72,6 +74,8 @@ struct kv_fence {
 
 	struct hrtimer timer;
 	u64 keep_at;
+	u64 queried;
+	bool settled;
 	u32 n_keeps;
 	struct fence_keep keeps[32];
 	u32 wanted;

@@ -7,7 +7,10 @@
  *
  * A timer sends a keep every eighth of the lease's time, without waiting for
  * earlier ones, so neither a slow commit nor a lost answer delays the next one.
- * Nothing on that path sleeps, or needs the agent, the disk or the store.
+ * Nothing on that path sleeps, or needs this host's agent, disk or store.
+ *
+ * The keep is a query to the leader (replica/reign.c). If that has not renewed the lease
+ * after a quarter of the period, another keep goes through the log.
  */
 
 /* In the seq of a keep, which no call has. */
@@ -15,10 +18,11 @@
 
 /* A keep under way, with a reference to @fence. */
 struct renewal {
-	struct paxos_request request;
+	struct paxos_query query;
 	struct kv_fence *fence;
 	u64 lease;
 	u64 sent;
+	bool logged;
 };
 
 static void fence_release(struct kref *refs)
@@ -39,51 +43,79 @@ static void renewal_free(struct renewal *renewal)
 
 static void renewal_done(struct paxos_request *request)
 {
-	struct renewal *renewal = container_of(request, struct renewal, request);
+	struct renewal *renewal = container_of(request, struct renewal, query.request);
 
-	if (request->result == PAXOS_RESULT_CHOSEN)
+	if (request->result == PAXOS_RESULT_CHOSEN && (renewal->logged || renewal->query.answer))
 		kv_fence_kept(renewal->fence, renewal->lease, renewal->sent,
 			      false);
 	renewal_free(renewal);
 }
 
-/* Each ends after four periods at the latest, which bounds their number. */
-static int renewal_send(struct kv_fence *fence, u64 now)
+static int renewal_propose(struct kv_fence *fence, struct renewal *renewal, u32 timeout)
 {
 	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_numbers)];
 	struct kv_replica *replica = fence->kv->replica;
 	struct kv_writer writer = { .bytes = bytes };
-	struct renewal *renewal;
 	u32 place;
+	int err;
+
+	kv_entry_numbers(&writer, KV_KEEP, fence->lease, 0);
+	spin_lock_bh(&replica->lock);
+	place = fence->n_keeps % ARRAY_SIZE(fence->keeps);
+	fence->keeps[place].seq = SEQ_RENEWAL | kv_seq_next(replica, renewal->sent);
+	fence->keeps[place].sent = renewal->sent;
+	kv_entry_sign(&writer, replica->instance, fence->keeps[place].seq);
+	spin_unlock_bh(&replica->lock);
+	err = paxos_propose_vital(replica->handle, &renewal->query.request, bytes, writer.len,
+				  timeout);
+	fence->n_keeps += !err;
+	return err;
+}
+
+/* Each ends after four periods at the latest, which bounds their number. */
+static int renewal_send(struct kv_fence *fence, u64 now, bool logged)
+{
+	const u32 timeout = 4 * kv_fence_period(fence);
+	struct kv_replica *replica = fence->kv->replica;
+	const __le64 lease = cpu_to_le64(fence->lease);
+	struct renewal *renewal;
 	int err;
 
 	renewal = kzalloc(sizeof(*renewal), GFP_ATOMIC | __GFP_NOWARN);
 	if (!renewal)
 		return -ENOMEM;
 	kref_get(&fence->refs);
-	renewal->request.done = renewal_done;
+	renewal->query.request.done = renewal_done;
 	renewal->fence = fence;
 	renewal->lease = fence->lease;
 	renewal->sent = now;
-	kv_entry_numbers(&writer, KV_KEEP, fence->lease, 0);
-	spin_lock_bh(&replica->lock);
-	place = fence->n_keeps % ARRAY_SIZE(fence->keeps);
-	fence->keeps[place].seq = SEQ_RENEWAL | kv_seq_next(replica, now);
-	fence->keeps[place].sent = now;
-	kv_entry_sign(&writer, replica->instance, fence->keeps[place].seq);
-	spin_unlock_bh(&replica->lock);
+	renewal->logged = logged;
 	err = kv_replica_enter(replica);
 	if (!err) {
-		err = paxos_propose_vital(replica->handle, &renewal->request,
-					  bytes, writer.len,
-					  4 * kv_fence_period(fence));
+		err = logged ? renewal_propose(fence, renewal, timeout) :
+			       paxos_query(replica->handle, &renewal->query, &lease, sizeof(lease),
+					   timeout, true);
 		kv_replica_leave(replica);
 	}
 	if (err)
 		renewal_free(renewal);
-	else
-		fence->n_keeps++;
 	return err;
+}
+
+/* Send the keep that is due. Returns when the next one is. */
+static u64 renewal_next(struct kv_fence *fence, u64 now)
+{
+	const u32 period = kv_fence_period(fence);
+	const u64 queried = fence->queried;
+
+	fence->queried = 0;
+	if (queried && READ_ONCE(fence->sent) >= queried)
+		return queried + period;
+	if (!queried && READ_ONCE(fence->settled) && !renewal_send(fence, now, false)) {
+		fence->queried = now;
+		return now + period / 4;
+	}
+	return renewal_send(fence, now, true) ? now + FENCE_RETRY_MS : (queried ?: now) + period;
 }
 
 static enum hrtimer_restart renew_timer(struct hrtimer *timer)
@@ -94,8 +126,7 @@ static enum hrtimer_restart renew_timer(struct hrtimer *timer)
 	if (!next)
 		return HRTIMER_NORESTART;
 	if (now >= fence->keep_at)
-		fence->keep_at = now + (renewal_send(fence, now) ?
-					FENCE_RETRY_MS : kv_fence_period(fence));
+		fence->keep_at = renewal_next(fence, now);
 	/* if a keep succeeds before that, the timer is merely early */
 	hrtimer_set_expires(timer, ms_to_ktime(min(fence->keep_at, next)));
 	return HRTIMER_RESTART;
@@ -114,6 +145,8 @@ void kv_renew_start(struct kv_fence *fence, u32 ttl)
 	lockdep_assert_held(&fence->kv->replica->mutex);
 	hrtimer_cancel(&fence->timer);
 	WRITE_ONCE(fence->wanted, ttl);
+	fence->settled = false;
+	fence->queried = 0;
 	fence->keep_at = kv_now_ms();
 	hrtimer_start(&fence->timer, ms_to_ktime(fence->keep_at),
 		      HRTIMER_MODE_ABS_SOFT);
@@ -163,7 +196,7 @@ void kv_renew_applied(struct kv_replica *replica,
 	u64 sent;
 
 	lockdep_assert_held(&replica->mutex);
-	if (!fence || fence->lease != result->lease)
+	if (!fence || !result->lease || fence->lease != result->lease)
 		return;
 	if (paxos_halted(replica->handle) && (result->type != KV_REVOKE || result->expired))
 		return;
@@ -228,8 +261,12 @@ void kv_renew_tick(struct kv_replica *replica)
 	if (!fence)
 		return;
 	lease = kv_lease_find(replica->store, fence->lease);
-	if (lease)
-		renew_retime(fence, lease);
-	else
+	if (!lease) {
 		kv_fence_lose(fence);
+		return;
+	}
+	renew_retime(fence, lease);
+	WRITE_ONCE(fence->settled, READ_ONCE(fence->state) != FENCE_NEW &&
+		   lease->renewed != fence->asked && lease->ttl == fence->wanted &&
+		   fence->ttl == fence->wanted);
 }

@@ -4,7 +4,7 @@
 #include "kv/replica/replica.h"
 
 /*
- * Keeps that come in quick succession share an entry. A batch is sent when it is
+ * Keeps that go through the log in quick succession share an entry. A batch is sent when it is
  * full, when no keep has come for GAP_US, or after WAIT_US.
  *
  * A caller that sends its next keep only after the answer to the last one would
@@ -15,10 +15,8 @@
 #define SMALL		4	/* keeps in a batch that was not worth the wait */
 #define ALONE_MAX	255
 #define TIMEOUT_MIN	500	/* ms; more urgent keeps go alone */
-/* Well within PAXOS_SMALL, so that the entry does not wait behind bulk data. */
-#define FULL		((512 - sizeof(struct kv_header)) / sizeof(u64))
 
-static_assert(FULL <= KV_KEEPS_MAX);
+static_assert(KV_BATCH_MAX <= KV_KEEPS_MAX);
 
 /* A batch that was proposed. The entry follows @leases. */
 struct carrier {
@@ -70,8 +68,8 @@ static int carrier_propose(struct kv_replica *replica, struct carrier *carrier,
 				      writer.bytes, writer.len, until - now, places);
 }
 
-static void batch_send(struct kv_replica *replica, struct list_head *calls,
-		       u32 count)
+/* Propose one entry for @count keeps. @replica was entered, and is left here. */
+void kv_batch_send(struct kv_replica *replica, struct list_head *calls, u32 count)
 {
 	struct carrier *carrier;
 
@@ -124,7 +122,7 @@ static enum hrtimer_restart batch_timer(struct hrtimer *timer)
 		hrtimer_start(timer, batch_due(batch), HRTIMER_MODE_ABS_SOFT);
 	spin_unlock_bh(&replica->lock);
 	if (count)
-		batch_send(replica, &calls, count);
+		kv_batch_send(replica, &calls, count);
 	return HRTIMER_NORESTART;
 }
 
@@ -183,12 +181,12 @@ bool kv_batch_join(struct kv_call *call, u32 timeout)
 	if (joins) {
 		call->shares = true;
 		list_add_tail(&call->line, &batch->calls);
-		if (++batch->count == FULL)
+		if (++batch->count == KV_BATCH_MAX)
 			count = batch_take(batch, &calls);
 	}
 	spin_unlock_bh(&replica->lock);
 	if (count)
-		batch_send(replica, &calls, count);
+		kv_batch_send(replica, &calls, count);
 	return joins;
 }
 

@@ -176,6 +176,18 @@ void kv_call_done(struct kv_call *call, u8 result, u64 slot)
 	call_put(call);
 }
 
+/* Instead of that: the leader has renewed its lease, with the slots up to @after applied. */
+void kv_call_renewed(struct kv_call *call, u64 after)
+{
+	struct kv_replica *replica = call->replica;
+
+	spin_lock_bh(&replica->lock);
+	call->after = after;
+	WRITE_ONCE(replica->keeps.behind, true);
+	spin_unlock_bh(&replica->lock);
+	call_put(call);
+}
+
 static void call_done(struct paxos_request *request)
 {
 	kv_call_done(container_of(request, struct kv_call, request),
@@ -232,7 +244,7 @@ static int call_propose(struct kv_call *call, const void *bytes, u32 len,
 		kv_upload(call);
 		return 0;
 	}
-	if (keeps && kv_batch_join(call, timeout))
+	if (keeps && (kv_keeps_join(call) || kv_batch_join(call, timeout)))
 		return 0;
 	err = paxos_propose_reserved(handle, &call->request, bytes, len, timeout,
 				     call->places);
@@ -329,34 +341,33 @@ static struct kv_call *call_of(struct kv_replica *replica, const void *bytes,
 	return NULL;
 }
 
-/**
- * kv_calls_kept() - answer the keeps of an entry of this host
- * @replica: locked
- * @seq: of the entry
- * @ahead: 0: it was just applied. Otherwise it is yet to be applied in this slot,
- *         and only the keeps are answered that kv_ahead() has found to succeed
- */
-void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead)
+/* Take the calls out of the list that are @due by @limits. Returns the first, by their next. */
+static struct kv_call *calls_take(struct kv_replica *replica, const u64 *limits,
+				  bool (*due)(const struct kv_call *call, const u64 *limits))
 {
-	const struct kv_store *store = replica->store;
 	struct kv_call *call, *next, *first = NULL, **last = &first;
-	const struct kv_lease *lease;
-	struct kv_result result;
 
-	lockdep_assert_held(&replica->mutex);
 	spin_lock_bh(&replica->lock);
 	list_for_each_entry_safe(call, next, &replica->calls, node) {
-		if (call->seq != seq)
-			continue;
-		lease = ahead ? kv_lease_find(store, call->lease) : NULL;
-		if (ahead && (!lease || lease->ahead != ahead))
+		if (!due(call, limits))
 			continue;
 		call_unlist(replica, call);
 		*last = call;
 		last = &call->next;
 	}
 	spin_unlock_bh(&replica->lock);
-	for (call = first; call; call = next) {
+	return first;
+}
+
+/* Answer keeps that have succeeded, unless their leases have ended here since. */
+static void calls_answer_kept(struct kv_call *call)
+{
+	struct kv_result result;
+	struct kv_call *next;
+
+	for (; call; call = next) {
+		const struct kv_store *store = call->replica->store;
+
 		next = call->next;
 		if (kv_lease_find(store, call->lease))
 			result = (struct kv_result){ .lease = call->lease };
@@ -367,22 +378,71 @@ void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead)
 	}
 }
 
-/* A keep whose time is over does not wait for the rest of its batch. */
+static bool call_kept(const struct kv_call *call, const u64 *entry)
+{
+	const u64 seq = entry[0], ahead = entry[1];
+	const struct kv_lease *lease;
+
+	if (call->seq != seq)
+		return false;
+	lease = ahead ? kv_lease_find(call->replica->store, call->lease) : NULL;
+	return !ahead || (lease && lease->ahead == ahead);
+}
+
+/**
+ * kv_calls_kept() - answer the keeps of an entry of this host
+ * @replica: locked
+ * @seq: of the entry
+ * @ahead: 0: it was just applied. Otherwise it is yet to be applied in this slot,
+ *         and only the keeps are answered that kv_ahead() has found to succeed
+ */
+void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead)
+{
+	lockdep_assert_held(&replica->mutex);
+	calls_answer_kept(calls_take(replica, (u64[]){ seq, ahead }, call_kept));
+}
+
+static bool call_caught_up(const struct kv_call *call, const u64 *ahead)
+{
+	struct kv_replica *replica = call->replica;
+
+	if (call->after <= replica->store->applied)
+		return call->after;
+	if (call->after <= *ahead && kv_lease_find(replica->store, call->lease)) {
+		replica->overtook = max(replica->overtook, call->after);
+		return true;
+	}
+	WRITE_ONCE(replica->keeps.behind, true);
+	return false;
+}
+
+/**
+ * kv_calls_renewed() - answer keeps that the leader has renewed in memory
+ * @replica: locked
+ * @ahead: 0, or the slot up to which keeps may overtake
+ *
+ * A holder looks for its keys in this store after a keep. So that succeeds only while this
+ * host keeps up with the leader, as it would if it went through the log.
+ */
+void kv_calls_renewed(struct kv_replica *replica, u64 ahead)
+{
+	lockdep_assert_held(&replica->mutex);
+	if (xchg(&replica->keeps.behind, false))
+		calls_answer_kept(calls_take(replica, &ahead, call_caught_up));
+}
+
+static bool call_overdue(const struct kv_call *call, const u64 *now)
+{
+	return call->shares && !call->slot && *now >= call->until;
+}
+
+/* A keep whose time is over does not wait for the rest of its batch, or for this host. */
 void kv_calls_tick(struct kv_replica *replica)
 {
-	struct kv_call *call, *next, *first = NULL;
-	u64 now = kv_now_ms();
+	const u64 now = kv_now_ms();
+	struct kv_call *call, *next;
 
-	spin_lock_bh(&replica->lock);
-	list_for_each_entry_safe(call, next, &replica->calls, node) {
-		if (!call->shares || call->slot || now < call->until)
-			continue;
-		call_unlist(replica, call);
-		call->next = first;
-		first = call;
-	}
-	spin_unlock_bh(&replica->lock);
-	for (call = first; call; call = next) {
+	for (call = calls_take(replica, &now, call_overdue); call; call = next) {
 		next = call->next;
 		call_answer(call, PAXOS_RESULT_UNKNOWN, 0, NULL);
 		call_put(call);

@@ -21,6 +21,7 @@ static void overtake(struct kv_replica *replica)
 	int len;
 
 	replica->horizon = paxos_chosen(replica->handle);
+	kv_calls_renewed(replica, horizon);
 	for (steps = 0; steps < KV_SLICE; steps++) {
 		slot = max(store->applied, store->ahead) + 1;
 		if (slot > horizon)
@@ -35,7 +36,7 @@ static void overtake(struct kv_replica *replica)
 		steps += len;
 		if (!len || result.instance != replica->instance)
 			continue;
-		replica->overtook = slot;
+		replica->overtook = max(replica->overtook, slot);
 		if (result.lease)
 			kv_events->kept(replica, &result);
 		kv_calls_kept(replica, result.seq, slot);

@@ -13,13 +13,9 @@
 #include "base/block.h"
 #include "kv/replica/replica.h"
 
-/*
- * The store of a group on this host. It applies what the group chooses. If this
- * member leads, it proposes the end of leases whose time is over.
- */
+/* The store of a group on this host, which applies what the group chooses. */
+
 #define TICK_MS		100
-#define EXPIRE_MIN	16
-#define EXPIRE_MS	5000	/* timeout for proposing the end of a lease */
 
 unsigned int kv_net_id __read_mostly;
 const struct kv_events *kv_events __ro_after_init;
@@ -61,24 +57,6 @@ static void store_free(void *memory)
 	kvfree(memory);
 }
 
-static u64 lease_time(const struct kv_lease *lease, u64 begun)
-{
-	return begun + min_t(u64, lease->ttl, S64_MAX / 2);
-}
-
-/*
- * The time of a lease begins when the grant or keep is seen here, so the
- * lease never ends too early. It still wakes when it was to wake before, and is
- * put off then.
- */
-static void lease_begin(struct kv_store *store, struct kv_lease *lease)
-{
-	lease->deadline = lease_time(lease, kv_now_ms());
-	/* a keep has beaten its end, for which somebody may wait */
-	if (lease->wake > lease->deadline)
-		kv_lease_wake(store, lease, lease->deadline);
-}
-
 /* Set its context to the replica when it becomes that one's store. */
 struct kv_store *kv_store_new(bool foreign)
 {
@@ -91,7 +69,7 @@ struct kv_store *kv_store_new(bool foreign)
 	store->heap.page = IS_ENABLED(CONFIG_KASAN) ? 0 : PAGE_SIZE;
 	store->heap.wipes = want_init_on_free();
 	store->rest = kv_store_rest;
-	store->renew = lease_begin;
+	store->renew = kv_lease_begin;
 	return store;
 }
 
@@ -100,13 +78,6 @@ void kv_store_free(struct kv_store *store)
 	store->context = NULL;
 	kv_store_clear(store);
 	kfree(store);
-}
-
-/* When the time of @lease is over, as far as this host knows. */
-u64 kv_lease_deadline(const struct kv_replica *replica,
-		      const struct kv_lease *lease)
-{
-	return max(lease->deadline, lease_time(lease, replica->since));
 }
 
 /* Tell those who wait for something that will not be applied here. */
@@ -215,6 +186,7 @@ static struct paxos_handle_ops replica_ops __ro_after_init = {
 	.snapshot_load = kv_snapshot_load,
 	.digest = replica_digest,
 	.digest_version = KV_DIGEST_VERSION,
+	.answer = kv_reign_answer,
 };
 
 void __init kv_replicas_init(const struct kv_events *events)
@@ -236,65 +208,6 @@ int kv_replica_able(struct kv_replica *replica)
 	return err;
 }
 
-/*
- * Propose the end of a lease. The entry has no effect if the lease was kept
- * since. If the proposal is lost, another one is made EXPIRE_MS later. However
- * many leases end at once, half of the calls are left for users. However
- * busy users are, EXPIRE_MIN leases end in a tick; @ended have in this one.
- */
-static int lease_expire(struct kv_replica *replica, struct kv_lease *lease,
-			u32 ended)
-{
-	const struct kv_rank rank = { .places = KV_PLACES_EXPIRE };
-	struct kv_answer nobody = { .skb = NULL };
-	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_numbers)];
-	struct kv_writer writer = { .bytes = bytes };
-
-	if (ended >= EXPIRE_MIN &&
-	    READ_ONCE(replica->n_calls) >= KV_CALLS_MAX / 2)
-		return -EAGAIN;
-	kv_entry_numbers(&writer, KV_REVOKE, lease->id, lease->renewed);
-	return kv_call(replica, &nobody, &writer, rank, GFP_NOIO, EXPIRE_MS);
-}
-
-/*
- * A new leader cannot know how long the others have waited, so each lease gets
- * its full time again. The same happens when the group can decide again. If the
- * leader's host does not hold the store, other hosts propose the end of a
- * lease, after the same time once more, and with a quorum all that time. A
- * host's lease begins anew instead of ending while fencing is suspended.
- *
- * However many leases there are, only those whose wake time has come are looked
- * at. It may rest.
- */
-static void watch_leases(struct kv_replica *replica, bool leads)
-{
-	struct kv_lease *lease;
-	u64 now = kv_now_ms();
-	u32 ended = 0, steps = 0;
-	u64 wake;
-
-	if (replica->anew || (leads ? !replica->led : !replica->quorum))
-		replica->since = now;
-	replica->anew = false;
-	/* after a rest the leases may be those of a snapshot, whose time has not begun */
-	while (!replica->anew && (lease = kv_lease_woken(replica->store, now))) {
-		wake = kv_lease_deadline(replica, lease);
-		if (wake <= now && !leads)
-			wake = lease_time(lease, wake);
-		if (wake <= now && kv_events->suspended(replica, lease->id)) {
-			lease->deadline = lease_time(lease, now);
-			wake = lease->deadline;
-		} else if (wake <= now) {
-			if (lease_expire(replica, lease, ended++))
-				break;
-			wake = now + EXPIRE_MS;
-		}
-		kv_lease_wake(replica->store, lease, wake);
-		kv_step(replica->store, &steps, 1);
-	}
-}
-
 static void replica_tick(struct work_struct *work)
 {
 	struct kv_replica *replica = container_of(to_delayed_work(work),
@@ -309,7 +222,7 @@ static void replica_tick(struct work_struct *work)
 	}
 	mutex_lock(&replica->mutex);
 	if (!replica->error && !halted) {
-		watch_leases(replica, leads);
+		kv_reign_tick(replica, leads);
 		kv_events->tick(replica);
 	}
 	/* those may have rested */
@@ -377,6 +290,7 @@ static struct kv_replica *replica_open(struct net *net, u32 group)
 	INIT_LIST_HEAD(&replica->calls);
 	INIT_LIST_HEAD(&replica->fenced);
 	kv_events->init(replica);
+	kv_keeps_init(&replica->keeps);
 	kv_batch_init(&replica->batch);
 	kv_upload_init(&replica->upload);
 	INIT_WORK(&replica->sweep, kv_history_sweep_work);

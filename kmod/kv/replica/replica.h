@@ -21,6 +21,9 @@ enum kv_places {
 	KV_PLACES_ALL = PAXOS_RESERVE,
 };
 
+/* Keeps that share an entry or a query. Such an entry does not wait behind bulk data. */
+#define KV_BATCH_MAX	((PAXOS_SMALL / 2 - sizeof(struct kv_header)) / sizeof(u64))
+
 /**
  * struct kv_rank - what a request may use of all that is reserved
  * @kept: the lease that the request keeps, or 0
@@ -153,9 +156,10 @@ struct kv_pairs {
  * @answer: for whoever asked
  * @lease: that it keeps; 0: it is no keep
  * @probes: the probe of a suspect @entry is under way
- * @shares: it has joined a batch
- * @line: in a batch, or in &kv_replica.upload
- * @next: among the calls that kv_calls_kept() or kv_calls_tick() answers
+ * @after: the leader has renewed @lease in memory, with this slot applied; or 0
+ * @shares: it has joined a batch or a query
+ * @line: in one of those, in &kv_replica.keeps or in &kv_replica.upload
+ * @next: among the calls that calls_take() has found
  * @sent: how many fragments of @entry were proposed
  * @flying: how many of them are under way
  * @failed: no more will be proposed
@@ -177,6 +181,7 @@ struct kv_call {
 	u64 until;
 	struct kv_answer answer;
 	u64 lease;
+	u64 after;
 	bool shares;
 	bool probes;
 	struct list_head line;
@@ -312,6 +317,14 @@ void kv_store_free(struct kv_store *store);
 /* replica.c: process context, kv_replica.mutex held */
 int kv_replica_apply(struct kv_replica *replica, u64 slot, const void *bytes, u32 len,
 		     struct kv_result *result);
+
+/* reign.c: process context */
+u64 kv_reign_answer(void *context, const void *bytes, u32 len, u64 *answer);
+/* reign.c: process context, kv_replica.mutex held */
+void kv_lease_begin(struct kv_store *store, struct kv_lease *lease);
+void kv_reign_applied(struct kv_replica *replica, const struct kv_result *result);
+void kv_reign_loaded(struct kv_replica *replica);
+void kv_reign_tick(struct kv_replica *replica, bool leads);
 u64 kv_lease_deadline(const struct kv_replica *replica,
 		      const struct kv_lease *lease);
 
@@ -323,10 +336,12 @@ void kv_user_calls_end(const struct paxos_kv *kv,
 		       const struct paxos_kv_request *request);
 /* call.c: any context but hard interrupt */
 void kv_call_done(struct kv_call *call, u8 result, u64 slot);
+void kv_call_renewed(struct kv_call *call, u64 after);
 /* call.c: kv_replica.lock held */
 u64 kv_seq_next(struct kv_replica *replica, u64 hash);
 /* call.c: process context, kv_replica.mutex held */
 void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead);
+void kv_calls_renewed(struct kv_replica *replica, u64 ahead);
 void kv_calls_tick(struct kv_replica *replica);
 void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 		  const struct paxos_kv_request *request);
@@ -335,7 +350,11 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 u64 kv_calls_resume(struct kv_replica *replica);
 void kv_calls_loaded(struct kv_replica *replica, u64 slot);
 
-/* batch.c, upload.c: any context but hard interrupt */
+/* keep.c, batch.c, upload.c: any context but hard interrupt */
+void kv_keeps_init(struct kv_keeps *keeps);
+bool kv_keeps_join(struct kv_call *call);
+void kv_keeps_probe(struct kv_replica *replica);
+void kv_batch_send(struct kv_replica *replica, struct list_head *calls, u32 count);
 void kv_batch_init(struct kv_batch *batch);
 bool kv_batch_join(struct kv_call *call, u32 timeout);
 void kv_batch_passed(struct kv_replica *replica);

@@ -136,9 +136,10 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 	old = replica->store;
 	replica->store = store;
 	store->context = old->context;
-	replica->anew = true;
+	kv_reign_loaded(replica);
 	replica->caught_up = false;
 	kv_calls_loaded(replica, slot);
+	kv_calls_renewed(replica, 0);
 	kv_events->loaded(replica);
 	replica->told = store->applied;
 	/* new reads are of its successor */

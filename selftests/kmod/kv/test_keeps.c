@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Keeps that share an entry, and keeps that overtake. */
 #include <errno.h>
+#include <linux/minmax.h>
+#include "../../../uapi/linux/paxos_keys.h"
 #include "store.h"
 
 #define TEST(rule, function)	{ rule, function, NULL, NULL, NULL }
@@ -75,12 +77,63 @@ static void test_granted_between(void **state)
 	fixture_free(f);
 }
 
+static void test_keep_all(void **state)
+{
+	struct fixture *f = fixture_new();
+
+	numbers(f, KV_GRANT, 1000, 0);
+	numbers(f, KV_GRANT, 1000, CHOSEN);
+	put(f, PAXOS_KEYS_START, "restore", 0);
+	numbers(f, KV_GRANT, 1000, 0);
+	assert_int_equal(numbers(f, KV_KEEP_ALL, 1, 0), KV_OK);
+	assert_memory_equal(f->bytes, "PXKV\7\14\0\0", 8);
+	assert_int_equal(numbers(f, KV_REVOKE, 4, 4), KV_RENEWED);
+	assert_int_equal(numbers(f, KV_REVOKE, 4, 5), KV_OK);
+	assert_int_equal(kv_lease_find(&f->store, 1)->renewed, 1);
+	assert_int_equal(kv_lease_find(&f->store, CHOSEN)->renewed, 2);
+	fixture_free(f);
+}
+
+/* Does lease @id last after kv_foresee() has seen what was written, as if it had @len bytes? */
+static bool lasts(struct fixture *f, u64 id, u32 len)
+{
+	kv_foresee(&f->store, max(f->store.applied, f->store.foreseen) + 1, f->bytes,
+		   len ?: f->writer.len);
+	return kv_lease_lasts(&f->store, kv_lease_find(&f->store, id));
+}
+
+static void test_foresee(void **state)
+{
+	struct fixture *f = fixture_new();
+
+	for (int i = 0; i < 4; i++)
+		numbers(f, KV_GRANT, 1000, 0);
+	numbers(f, KV_KEEP, 1, 0);
+	kv_entry_numbers(&f->writer, KV_REVOKE, 1, 1);
+	assert_true(lasts(f, 1, 0));
+	kv_entry_numbers(&f->writer, KV_REVOKE, 2, 2);
+	assert_false(lasts(f, 2, 0));
+	kv_entry_numbers(&f->writer, KV_REVOKE, 3, 0);
+	assert_false(lasts(f, 3, 0));
+	kv_entry_retime(&f->writer, 4, 4, 10);
+	assert_false(lasts(f, 4, 0));
+	kv_entry_numbers(&f->writer, KV_FRAGMENT, KV_TXN_MAX, 0);
+	assert_true(lasts(f, 1, KV_FRAGMENT_SIZE));
+	/* other values were chosen in those slots */
+	while (f->store.applied < f->store.foreseen)
+		numbers(f, KV_KEEP, 1, 0);
+	assert_true(lasts(f, 3, 0));
+	fixture_free(f);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST("one entry keeps the leases that exist", test_shared),
 		TEST("a keep overtakes all but what may end its lease", test_overtake),
 		TEST("also if that lease is granted meanwhile", test_granted_between),
+		TEST("keeping all voids earlier expiries, except of inherited leases", test_keep_all),
+		TEST("a lease lasts unless an open slot may end or shorten it", test_foresee),
 	};
 
 	return cmocka_run_group_tests_name(__FILE__, tests, NULL, NULL);
