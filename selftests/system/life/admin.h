@@ -84,6 +84,8 @@ void node_reboot(struct node *node);
 void node_wipe(struct node *node);
 /* It forgets the cluster, and becomes a spare. */
 void node_retire(struct node *node);
+/* The units of the holders. The next service_start() installs them again. */
+void holders_disable(struct node *node);
 /* systemctl enable --now, disable --now, and reload. */
 void service_start(struct node *node);
 void service_stop(struct node *node);

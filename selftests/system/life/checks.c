@@ -65,13 +65,31 @@ void check_exit(const struct node *node, int status)
 		     node->last_words);
 }
 
-/* The smallest disks make the log turn over quickly. They earn this warning, and ballast may, too. */
-static bool is_only_small(const struct process *said)
+/* The smallest disks make the log turn over quickly. They earn a warning, and ballast may, too. */
+static bool is_expected(const char *warning)
 {
-	static const char warning[] = "group 1: the log's disk is too small";
+	static const char small[] = "the log's disk is too small";
+	const struct holder *holder;
 
-	return (settings.capacity < SMALL_DISK || settings.ballast) && said->status == 1 &&
-	       !strncmp(said->out.text, warning, strlen(warning)) && !strstr(said->out.text, "; ");
+	for_each_holder(holder)
+		if (holder->used && holder->expects && holder->expects(warning))
+			return true;
+	return (settings.capacity < SMALL_DISK || settings.ballast) && !strncmp(warning, small, strlen(small));
+}
+
+static bool has_only_expected_warnings(const struct process *said)
+{
+	static const char group[] = "group 1: ";
+	char *warning, *end;
+
+	if (said->status != 1 || strncmp(said->out.text, group, strlen(group)))
+		return false;
+	for (warning = strdupa(said->out.text + strlen(group)); (end = strstr(warning, "; ")); warning = end + 2) {
+		*end = '\0';
+		if (!is_expected(warning))
+			return false;
+	}
+	return is_expected(warning);
 }
 
 /* Returns the first member that does not say so, and what it says in *@said. */
@@ -85,8 +103,9 @@ static struct node *first_not_fine(const struct process **said)
 	snprintf(all_up, sizeof(all_up), ", %u of %u up\n", n, n);
 	for_each_member(node) {
 		*said = look(node, "paxosctl status --check");
-		if (is_only_small(*said) ? !strstr(look(node, "paxosctl status")->out.text, voters) :
-					   (*said)->status || !strstr((*said)->out.text, all_up))
+		if (has_only_expected_warnings(*said) ?
+		    !strstr(look(node, "paxosctl status")->out.text, voters) :
+		    (*said)->status || !strstr((*said)->out.text, all_up))
 			return node;
 		*said = look(node, "paxosctl status --can-stop self");
 		if (!(*said)->status != (n >= 3))
@@ -102,9 +121,13 @@ void check_fine(void)
 	const struct process *said;
 	struct node *node;
 
-	while ((node = first_not_fine(&said)))
+	while ((node = first_not_fine(&said))) {
 		if (!patience_left(&patience))
 			fail("the cluster does not heal: host%u says: %s", NUMBER(node), last_line(said));
+		for_each_holder(holder)
+			if (holder->used && holder->advise)
+				holder->advise(node, said->out.text);
+	}
 	narrate("every host says \"fine\"");
 	for_each_holder(holder)
 		if (holder->used && holder->check)

@@ -114,6 +114,9 @@ struct path {
  * @install: write its files and enable its units, when a host first gets its agent
  * @hear: a line of an agent or a command, from that process
  * @shut_down: a host's units have stopped for a reboot, and its agent is next
+ * @disable: stop and disable its units, before the host leaves or moves to a new machine
+ * @advise: do what the output of "status --check" on a member asks for
+ * @expects: does the cluster deserve this one warning, even when all is well?
  * @check: wait until everything runs again, after every member has said "fine"
  */
 extern struct holder {
@@ -123,6 +126,9 @@ extern struct holder {
 	void (*install)(struct node *node);
 	void (*hear)(struct node *node, const char *line);
 	void (*shut_down)(struct node *node);
+	void (*disable)(struct node *node);
+	void (*advise)(struct node *node, const char *status);
+	bool (*expects)(const char *warning);
 	void (*check)(void);
 	bool used;
 	struct holder *next;

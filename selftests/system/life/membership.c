@@ -249,6 +249,7 @@ void node_leave(struct step *step, struct node *node)
 
 	node->role = LEAVING;
 	node_switch_on(node);
+	holders_disable(node);
 	while ((process = run(step, node, "paxosctl leave --yes -c " CONFIG))->status) {
 		if (strstr(process->err.text, "Stop the agent"))
 			service_stop(node);
@@ -429,6 +430,7 @@ bool runbook_move(struct step *step)
 	tree_remove(to->host, record);
 	free(cluster);
 	node_switch_on(to);
+	holders_disable(from);
 	service_stop(from);
 	node_delete_group(from);
 	narrate("host%u gets " CONFIG " and " STATE " of host%u", NUMBER(to), NUMBER(from));

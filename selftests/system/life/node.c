@@ -287,6 +287,16 @@ static void holders_install(struct node *node)
 			holder->install(node);
 }
 
+void holders_disable(struct node *node)
+{
+	const struct holder *holder;
+
+	node->installed = false;
+	for_each_holder(holder)
+		if (holder->used && holder->disable)
+			holder->disable(node);
+}
+
 void service_start(struct node *node)
 {
 	narrate("host%u# systemctl enable --now paxosd@one", NUMBER(node));

@@ -106,7 +106,7 @@ char *__wrap_getenv(const char *name);
 pid_t __wrap_fork(void);
 int __wrap_execv(const char *path, char *const *argv);
 __attribute__((noreturn)) void __wrap__exit(int status);
-int __wrap_sigprocmask(int how, const sigset_t *set, sigset_t *old);
+int __wrap_sd_notify(int unset, const char *state);
 
 /* For the rest of the machine. */
 struct process *process_new(struct host *host);

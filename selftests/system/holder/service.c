@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Services are defined and installed, and must run again once the faults have stopped. */
+
+#include <string.h>
+#include <sys/param.h>
+#include "machine/tree.h"
+#include "service.h"
+
+/* Between the last sign of trouble and the count of a failure. */
+#define AFTERMATH (30 * SECOND)
+
+struct service services[SERVICES_MAX];
+unsigned int n_services;
+
+static struct service *service_of(const struct process *process)
+{
+	return PARENT(((const struct unit *)process->cgroup)->file, struct service, daemon);
+}
+
+static void daemon_says(struct process *process, const char *line)
+{
+	const struct service *service = service_of(process);
+	const uint64_t troubled = service->troubled[process->host->number];
+	struct node *node = process->owner;
+
+	line = strstr(line, "paxos-failover: ") ?: line;
+	journal("%s: %s", service->name, line);
+	if (node->journal)
+		fprintf(node->journal, "%s\n", line);
+	paths_hear(line);
+	if (strstr(line, " on this host: ") && strstr(line, ": failure ") &&
+	    (!troubled || troubled + AFTERMATH < world_now))
+		fail("the healthy %s is said to fail on host%u: %s", service->name, NUMBER(node), line);
+}
+
+/* It exits with 1 if it is told to stop, and cannot stop the service. */
+static void daemon_exits(struct node *node, int status)
+{
+	if (status > 1 && status != 128 + SIGKILL && status != 128 + SIGTERM)
+		fail("paxos-failover exits with %d on host%u", status, NUMBER(node));
+}
+
+struct service *service_new(const char *name)
+{
+	struct service *service = &services[n_services++];
+
+	*service = (struct service){ .n_apps = APPS_MAX, .lease = 5, .kill_after = 4, .lines = "" };
+	snprintf(service->name, sizeof(service->name), "%s", name);
+	snprintf(service->path, NAME_SIZE, "/etc/paxos/%s.failover", name);
+	snprintf(service->marker, NAME_SIZE, "/run/paxos-failover/%s.active", name);
+	snprintf(service->daemon_name, NAME_SIZE, "paxos-failover@%s.service", name);
+	snprintf(service->start, sizeof(service->start), "paxos-failover /etc/paxos/%s.failover", name);
+	snprintf(service->stop_post, sizeof(service->stop_post),
+		 "paxos-failover --stop /etc/paxos/%s.failover", name);
+	/* As in agent/failover/paxos-failover@.service. */
+	service->daemon = (struct unit_file){
+		.name = service->daemon_name,
+		.start = service->start,
+		.stop_post = service->stop_post,
+		.after = AGENT_UNIT " paxos-dlm.service",
+		.notify = true,
+		.kill_mode = KILL_MIXED,
+		.restart = SECOND,
+		.start_timeout = 90 * SECOND,
+		.stop_timeout = 30 * SECOND,
+		.watchdog = 30 * SECOND,
+		.heard = daemon_says,
+		.exited = daemon_exits,
+	};
+	unit_define(&service->daemon);
+	apps_define(service);
+	copies_watch();
+	return service;
+}
+
+void service_write(struct service *service, struct node *node)
+{
+	char text[600], *end = stpcpy(text, service->parts);
+	unsigned int i;
+
+	for (i = 0; i < service->n_apps; i++)
+		end += sprintf(end, "Unit = %s\n", service->apps[i].name);
+	if (service->checked)
+		end += sprintf(end, "Check = probe %d\n", (int)(service - services));
+	sprintf(end, "Lease = %us\nKillAfter = %us\n%s", service->lease, service->kill_after, service->lines);
+	tree_write(node->host, service->path, text);
+	service->longest = MAX(service->longest, service->lease * SECOND / 5 * 4 + service->kill_after * SECOND);
+	while ((end = strchr(text, '\n')))
+		*end = ';';
+	narrate("host%u# edit %s: %s", NUMBER(node), service->path, text);
+}
+
+void service_install(struct service *service, struct node *node)
+{
+	service_write(service, node);
+	unit_enable(node, service->daemon_name);
+}
+
+bool service_runs_on(const struct service *service, struct node *node)
+{
+	unsigned int i;
+
+	for (i = 0; i < service->n_apps; i++)
+		if (!unit_is_active(node, service->apps[i].name))
+			return false;
+	return true;
+}
+
+struct node *service_host(const struct service *service)
+{
+	struct node *node;
+
+	for_each_member(node)
+		if (apps_count(service, node))
+			return node;
+	return NULL;
+}
+
+static void app_draw(struct app *app, struct step *step)
+{
+	app->start_takes = pick_time(step, 12 * SECOND);
+	app->stop_takes = pick(step, 2) ? pick(step, 12 * SECOND) : pick_time(step, SECOND);
+	app->child_takes = pick(step, 3) ? 0 : 1 + pick(step, 6 * SECOND);
+	app->unit.kill_mode = pick(step, KILL_PROCESS + 1);
+	app->unit.restart = pick(step, 2) ? 100 * MILLISECOND : 0;
+}
+
+static bool services_draw(struct step *step)
+{
+	static const char *const names[] = { "web", "job" };
+	static const char *const lines[] = { "", "", "StopTimeout = 10s\n", "StartTimeout = 40s\n" };
+	const unsigned int n = pick(step, 4) ? 1 + !pick(step, 4) : 0;
+	struct service *service;
+	struct app *app;
+
+	while (n_services < n) {
+		service = service_new(names[n_services]);
+		service->defined = true;
+		service->n_apps = 1 + pick(step, APPS_MAX);
+		service->checked = pick(step, 2);
+		service->lines = lines[pick(step, COUNT(lines))];
+		service->lease = pick(step, 3) ? 5 : 2;
+		service->kill_after = pick(step, 3) ? 4 : 2;
+		for_each_app(app, service)
+			app_draw(app, step);
+		/* Together they may need more than the 15 s of a first try. */
+		if (service->apps[0].start_takes + service->apps[1].start_takes > 10 * SECOND)
+			service->lines = "StartTimeout = 40s\n";
+	}
+	return n;
+}
+
+static void services_install(struct node *node)
+{
+	struct service *service;
+
+	for_each_service(service)
+		if (service->defined)
+			service_install(service, node);
+}
+
+static void services_disable(struct node *node)
+{
+	const struct service *service;
+
+	for_each_service(service)
+		unit_disable(node, service->daemon_name);
+}
+
+static bool has_member(unsigned int id)
+{
+	const struct node *node;
+
+	for_each_member(node)
+		if (node->id == id)
+			return true;
+	return false;
+}
+
+/* Only what a message asks for, and the undoing of the administrator's own, lost commands. */
+static void services_advise(struct node *node, const char *status)
+{
+	const char *text = strstr(status, "service "), *host = text ? strstr(text, " host ") : NULL;
+	char name[NAME_SIZE];
+	unsigned int id;
+
+	if (!text || sscanf(text, "service %79s", name) != 1)
+		return;
+	if (strstr(text, "then run paxosctl failover retry")) {
+		reached("the administrator follows the advice to retry");
+		run(NULL, node, "paxosctl failover retry %s", name);
+	} else if (strstr(text, "retry --stopped") && sscanf(host, " host %u", &id) == 1 && !has_member(id)) {
+		run(NULL, node, "paxosctl failover retry --stopped %s", name);
+	} else if (strstr(text, "it is drained") && sscanf(strstr(text, ": host "), ": host %u", &id) == 1) {
+		run(NULL, node, "paxosctl failover drain --off %u", id);
+	} else if (strstr(text, "has different parts")) {
+		run(NULL, node, "paxosctl failover move %s", name);
+	}
+}
+
+static bool services_expect(const char *warning)
+{
+	return nodes_count(VOTER) == 1 && !strncmp(warning, "service ", strlen("service ")) &&
+	       strstr(warning, " has no fit standby") && !strchr(warning, ':');
+}
+
+static bool service_runs(const struct service *service)
+{
+	struct node *node = service_host(service);
+
+	return !service->defined || (node && service_runs_on(service, node));
+}
+
+static void services_check(void)
+{
+	struct patience patience = { 0 };
+	const struct service *service;
+	struct node *node;
+
+	for_each_service(service)
+		while (!service_runs(service)) {
+			if (!patience_left(&patience))
+				fail("%s does not run again", service->name);
+			for_each_member(node)
+				if (!node->off)
+					services_advise(node, look(node, "paxosctl status --check")->out.text);
+		}
+}
+
+static const struct path paths[] = {
+	{ "a service's owner loses its lease", "must stop: this host has lost its lease" },
+	{ "the guard kills the units", "KillAfter has passed" },
+	{ "a stop times out", " did not stop within " },
+	{ "a stop fails", " cannot be stopped" },
+	{ "a unit leaves processes behind", "has left processes behind" },
+	{ "a killed paxos-failover is cleaned up after", "has left the service running" },
+	{ "a service fails on a host", ": failure 1 of " },
+	{ "a service returns to its preferred host", "the preferred host is ready" },
+	{ "a paused host's units run beside their successors" },
+	{ "the administrator follows the advice to retry" },
+	{ 0 }
+};
+
+HOLDER(.actions = service_actions, .paths = paths, .draw = services_draw, .install = services_install,
+       .disable = services_disable, .advise = services_advise, .expects = services_expect,
+       .check = services_check)
