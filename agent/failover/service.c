@@ -351,10 +351,12 @@ static bool serve(void)
 	const char *failure = start_and_supervise();
 	uint32_t timeout = settings->policy.stop;
 
-	/* paxos-dlm may have closed a volume before this process has read why. */
-	if (failure)
+	/* paxos-dlm or a shutdown may have ended a part before this process has heard why. */
+	if (failure) {
 		session_sync();
-	if (session.inert.cause && must_stop())
+		session_wait(0);
+	}
+	if ((session.inert.cause || session.terminated) && must_stop())
 		failure = NULL;
 	if (failure)
 		record_failure(failure);
