@@ -88,14 +88,23 @@ static void frames_save(struct fiber *fiber)
 	memcpy(fiber->saved, fiber->low, size);
 }
 
-static void fiber_displace(struct fiber *out, const struct fiber *in, const struct fiber *child)
+static void frames_restore(const struct fiber *fiber)
+{
+	memcpy(fiber->low, fiber->saved, frames_unpoison(fiber));
+}
+
+/* A lender may have ended since the fork, and its fiber may have become another. */
+static bool is_on_own_stack(const struct fiber *fiber)
+{
+	return fiber->started && !fiber->lender;
+}
+
+static void variables_exchange(const struct fiber *child)
 {
 	volatile long *one = child->variables, *other = child->other_variables;
 	size_t n;
 	long word;
 
-	frames_save(out);
-	memcpy(in->low, in->saved, frames_unpoison(in));
 	for (n = child->n_variables; n--; one++, other++) {
 		word = *one;
 		if (word != *other) {
@@ -103,6 +112,22 @@ static void fiber_displace(struct fiber *out, const struct fiber *in, const stru
 			*other = word;
 		}
 	}
+}
+
+static void fork_enter(struct fiber *child)
+{
+	if (is_on_own_stack(child->lender))
+		frames_save(child->lender);
+	frames_restore(child);
+	variables_exchange(child);
+}
+
+static void fork_leave(struct fiber *child)
+{
+	variables_exchange(child);
+	frames_save(child);
+	if (is_on_own_stack(child->lender))
+		frames_restore(child->lender);
 }
 
 bool fiber_fork(struct fiber *child, long *variables, size_t n)
@@ -193,7 +218,7 @@ void fiber_enter(struct fiber *fiber)
 {
 	running = fiber;
 	if (fiber->lender)
-		fiber_displace(fiber->lender, fiber, fiber);
+		fork_enter(fiber);
 	switch_begin(fiber_top(fiber) - STACK_SIZE, STACK_SIZE);
 	if (!__builtin_setjmp(scheduler)) {
 		if (!fiber->started)
@@ -202,5 +227,5 @@ void fiber_enter(struct fiber *fiber)
 	}
 	switch_end(NULL, NULL);
 	if (running->lender)
-		fiber_displace(running, running->lender, running);
+		fork_leave(running);
 }
