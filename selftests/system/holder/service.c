@@ -116,6 +116,15 @@ struct node *service_host(const struct service *service)
 	return NULL;
 }
 
+struct process *service_guard(const struct process *daemon)
+{
+	struct process *child = daemon->children;
+
+	while (child && (child->ended || !child->forked))
+		child = child->sibling;
+	return child;
+}
+
 static void app_draw(struct app *app, struct step *step)
 {
 	app->start_takes = pick_time(step, 12 * SECOND);

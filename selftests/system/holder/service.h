@@ -74,6 +74,8 @@ void service_install(struct service *service, struct node *node);
 bool service_runs_on(const struct service *service, struct node *node);
 /* A host that has a process of its units, or NULL. */
 struct node *service_host(const struct service *service);
+/* Its child that has executed no program, or NULL. */
+struct process *service_guard(const struct process *daemon);
 
 /* app.c */
 void apps_define(struct service *service);

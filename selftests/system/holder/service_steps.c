@@ -28,23 +28,22 @@ static uint64_t pick_duration(struct step *step)
 	return pick(step, 3) ? pick(step, 20 * SECOND) : pick_time(step, 64 * SECOND);
 }
 
-static struct process *guard_of(const struct process *daemon)
+/* One at a time, and not the one that cleans up: see Limits in failover.md. */
+static struct process *daemon_pick(const struct service *service, struct node *node)
 {
-	struct process *child = daemon->children;
+	struct process *daemon = unit_main(node, service->daemon_name);
 
-	while (child && (child->ended || !child->forked))
-		child = child->sibling;
-	return child;
+	return daemon && !daemon->stopped && strcmp(daemon->argv[1], "--stop") ? daemon : NULL;
 }
 
 static bool fault_daemon_killed(struct step *step)
 {
 	struct service *service = service_pick(step);
 	struct node *node = host_pick(step, service);
-	struct process *process = unit_main(node, service->daemon_name);
+	struct process *process = daemon_pick(service, node);
 	const bool guard = !pick(step, 4);
 
-	process = process && guard ? guard_of(process) : process;
+	process = process && guard ? service_guard(process) : process;
 	if (!process)
 		return false;
 	narrate("host%u# kill -9 %s of %s", NUMBER(node), guard ? "the guard" : "paxos-failover", service->name);
@@ -57,18 +56,15 @@ static bool fault_daemon_stopped(struct step *step)
 	const uint64_t duration = pick_duration(step);
 	struct service *service = service_pick(step);
 	struct node *node = host_pick(step, service);
-	struct process *daemon = unit_main(node, service->daemon_name);
-	struct process *guard = daemon && !pick(step, 3) ? guard_of(daemon) : NULL;
+	struct process *daemon = daemon_pick(service, node);
 
 	if (!daemon)
 		return false;
-	narrate("host%u: paxos-failover of %s%s hangs for %.3f s", NUMBER(node), service->name,
-		guard ? ", with its guard," : "", (double)duration / SECOND);
+	narrate("host%u: paxos-failover of %s hangs for %.3f s", NUMBER(node), service->name,
+		(double)duration / SECOND);
 	process_signal(daemon, SIGSTOP);
-	process_signal(guard ?: daemon, SIGSTOP);
 	task_sleep(duration);
 	process_signal(daemon, SIGCONT);
-	process_signal(guard ?: daemon, SIGCONT);
 	return true;
 }
 
