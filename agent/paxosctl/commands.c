@@ -4,6 +4,8 @@
 #include "paxosctl/cli/subcommands.h"
 
 static const struct option_spec no_options[] = { OPTION_END };
+static const struct option_spec group_options[] = { OPTION_GROUP, OPTION_END };
+static const struct option_spec timeout_options[] = { OPTION_GROUP, OPTION_TIMEOUT, OPTION_END };
 
 const struct command commands[] = {
 	{
@@ -65,7 +67,7 @@ const struct command commands[] = {
 			 "suspected once PHI reaches THRESHOLD, which is after a silence of TIMEOUT. MEAN,\n"
 			 "DEVIATION: of the last GAPS intervals between its heartbeats. MISTAKES: wrong\n"
 			 "suspicions. FAILURES: correct ones. LATE: failures noticed later than necessary.",
-		.options = detector_options,
+		.options = group_options,
 		.run = run_detector,
 	},
 	{
@@ -192,7 +194,7 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Discard the history up to a revision",
-		.options = kv_change_options,
+		.options = timeout_options,
 		.run = run_kv_compact,
 	},
 	{
@@ -201,7 +203,7 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Set how many bytes the store may hold, on all hosts",
-		.options = kv_change_options,
+		.options = timeout_options,
 		.run = run_kv_limit,
 	},
 	{
@@ -212,21 +214,21 @@ const struct command commands[] = {
 		.summary = "Set how much history is kept, on all hosts",
 		.about = "A number of revisions, a time such as 3600s, or all. With auto, the default,\n"
 			 "the oldest history is compacted when the store nears its limit.",
-		.options = kv_change_options,
+		.options = timeout_options,
 		.run = run_kv_history,
 	},
 	{
 		.name = "kv grants",
 		.operands = "",
 		.summary = "List what users and groups may do on this host",
-		.options = kv_status_options,
+		.options = timeout_options,
 		.run = run_kv_grants,
 	},
 	{
 		.name = "kv status",
 		.operands = "",
 		.summary = "Show the revision and the size of the store on this host",
-		.options = kv_status_options,
+		.options = timeout_options,
 		.run = run_kv_status,
 	},
 	{
@@ -292,7 +294,7 @@ const struct command commands[] = {
 		.least = 3,
 		.most = 3,
 		.summary = "Acknowledge an item, which removes it from the queue",
-		.options = queue_options,
+		.options = timeout_options,
 		.run = run_queue_ack,
 	},
 	{
@@ -301,7 +303,7 @@ const struct command commands[] = {
 		.least = 3,
 		.most = 3,
 		.summary = "Renew the claim on an item",
-		.options = queue_options,
+		.options = timeout_options,
 		.run = run_queue_extend,
 	},
 	{
@@ -319,7 +321,7 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Return all dead letters to their queue",
-		.options = queue_options,
+		.options = timeout_options,
 		.run = run_queue_retry,
 	},
 	{
@@ -327,7 +329,7 @@ const struct command commands[] = {
 		.operands = "[NAME...]",
 		.most = 1000,
 		.summary = "List queues with their depth and oldest item",
-		.options = queue_options,
+		.options = timeout_options,
 		.run = run_queue_list,
 	},
 	{
@@ -336,7 +338,7 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Print how many items a queue has",
-		.options = queue_options,
+		.options = timeout_options,
 		.run = run_queue_len,
 	},
 	{
@@ -355,7 +357,7 @@ const struct command commands[] = {
 		.operands = "[NAME]",
 		.most = 1,
 		.summary = "List services: name, ID and address",
-		.options = service_options,
+		.options = timeout_options,
 		.run = run_service_list,
 	},
 	{
@@ -373,7 +375,7 @@ const struct command commands[] = {
 		.operands = "",
 		.summary = "List the members, with their addresses and progress",
 		.about = "The same table as in status, and nothing else.",
-		.options = member_list_options,
+		.options = group_options,
 		.run = run_member_list,
 	},
 	{
@@ -385,7 +387,7 @@ const struct command commands[] = {
 		.about = "Run this and the other commands that change members on any member's host. A new\n"
 			 "host adds itself after paxosd setup, so only the id of a former member needs\n"
 			 "this. Its host votes once it has caught up, unless its Role is learner.",
-		.options = member_options,
+		.options = timeout_options,
 		.run = run_member_add,
 	},
 	{
@@ -403,7 +405,7 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Make a voter a learner",
-		.options = member_options,
+		.options = timeout_options,
 		.run = run_member_demote,
 	},
 	{
@@ -415,7 +417,7 @@ const struct command commands[] = {
 		.about = "First, on that member's host: stop the agent, delete the group (group del), and\n"
 			 "give the host and its configuration the new address. Then run this on any\n"
 			 "other host. Then start the agent. The other hosts follow by themselves.",
-		.options = member_options,
+		.options = timeout_options,
 		.run = run_member_move,
 	},
 	{
@@ -428,7 +430,7 @@ const struct command commands[] = {
 		.about = "Refused if too few voters would be up, or if the host uses a lockspace or a\n"
 			 "volume. A leader that removes its own host steps down. If the host still runs,\n"
 			 "use paxosctl leave there, instead of this command or after it.",
-		.options = member_options,
+		.options = timeout_options,
 		.run = run_member_remove,
 	},
 	{
@@ -479,7 +481,7 @@ const struct command commands[] = {
 		.summary = "Show the members' builds",
 		.about = "Also shows the feature level that each build knows, and that of the group. The\n"
 			 "group's level rises by itself once all members know a higher one.",
-		.options = level_options,
+		.options = timeout_options,
 		.run = run_level,
 	},
 	{
@@ -581,7 +583,7 @@ const struct command commands[] = {
 		.about = "If the state of a kernel subsystem, such as the store, differs between members\n"
 			 "and no majority decides, none of them serves it. Run this on the one whose state\n"
 			 "is right. The others discard theirs, and reload it from this member.",
-		.options = trust_options,
+		.options = group_options,
 		.run = run_trust,
 	},
 	{
@@ -659,7 +661,7 @@ const struct command commands[] = {
 		.about = "Asks paxos-dlm. MEMBERS: the hosts in the lockspace. DEAD: those that died and\n"
 			 "must be fenced before the others continue. GENERATION grows with each change of\n"
 			 "members. Exit status 2: the group has no quorum.",
-		.options = dlm_options,
+		.options = group_options,
 		.run = run_dlm,
 	},
 	{
@@ -706,7 +708,7 @@ const struct command commands[] = {
 		.summary = "Forget which disk a closed volume is on",
 		.about = "Use it to retire, rename or shrink a volume, or to move it to another disk.\n"
 			 "The disk is not changed.",
-		.options = volume_list_options,
+		.options = timeout_options,
 		.run = run_volume_forget,
 	},
 	{
@@ -716,7 +718,7 @@ const struct command commands[] = {
 		.summary = "Show which host holds each volume",
 		.about = "A volume whose holder is to be fenced cannot be opened yet. TOKEN is higher for\n"
 			 "every later holder. Exit status 2 if there was no quorum.",
-		.options = volume_list_options,
+		.options = timeout_options,
 		.run = run_volume_list,
 	},
 	{
@@ -740,7 +742,7 @@ const struct command commands[] = {
 			 "recovered: the network may fail, and a host that dies blocks the others. on and\n"
 			 "off wait until every host has confirmed; exit status 1 names those that have\n"
 			 "not. Without either, shows the mode.",
-		.options = maintenance_options,
+		.options = timeout_options,
 		.run = run_maintenance,
 	},
 	{
@@ -762,7 +764,7 @@ const struct command commands[] = {
 			 "1. Set the new key as OtherKey. 2. Swap Key and OtherKey. 3. Remove OtherKey.\n"
 			 "A reload that would cut a member off is refused. The numbers shown here only\n"
 			 "tell keys apart.",
-		.options = keys_options,
+		.options = group_options,
 		.run = run_keys,
 	},
 	{
@@ -824,7 +826,7 @@ const struct command commands[] = {
 		.summary = "Start a group in memory whose member id has never voted",
 		.about = "For groups without an agent; paxosd starts its own. A member that lost its\n"
 			 "memory must come back under a new id.",
-		.options = start_options,
+		.options = group_options,
 		.run = run_start,
 	},
 	{ .name = NULL }

@@ -4,11 +4,6 @@
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
-const struct option_spec trust_options[] = {
-	OPTION_GROUP,
-	OPTION_END
-};
-
 int run_trust(const struct arguments *arguments)
 {
 	struct kernel *kernel = view_connect(arguments);

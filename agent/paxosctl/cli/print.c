@@ -199,6 +199,42 @@ void json_maybe(const char *name, struct maybe number)
 		json_put_null(name);
 }
 
+void json_maybe_bool(const char *name, struct maybe truth)
+{
+	if (truth.known)
+		json_bool(name, truth.value);
+	else
+		json_put_null(name);
+}
+
+void json_maybe_string(const char *name, const char *text)
+{
+	if (text && *text)
+		json_put_string(name, text);
+	else
+		json_put_null(name);
+}
+
+void json_ids(const char *name, uint64_t set)
+{
+	json_put_array(name);
+	for (unsigned int id = 1; set; id++, set >>= 1)
+		if (set & 1)
+			json_number(NULL, id);
+	json_end();
+}
+
+void table_titles(struct table *table, const char *titles)
+{
+	int length;
+
+	do {
+		length = strcspn(titles, "|");
+		table_cell(table, "%.*s", length, titles);
+		titles += length;
+	} while (*titles++);
+}
+
 void table_cell(struct table *table, const char *format, ...)
 {
 	va_list args;
@@ -228,6 +264,16 @@ void table_maybe(struct table *table, struct maybe number)
 		table_cell(table, "%" PRIu64, number.value);
 	else
 		table_cell(table, "-");
+}
+
+void table_time(struct table *table, time_t time)
+{
+	char text[32] = "-";
+	struct tm tm;
+
+	if (time && localtime_r(&time, &tm))
+		strftime(text, sizeof(text), "%F %T", &tm);
+	table_cell(table, "%s", text);
 }
 
 /* In characters, which printf() does not count. */

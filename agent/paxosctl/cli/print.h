@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <time.h>
 #include "base/json.h"
 
 /* A number that the kernel may not have given. */
@@ -19,6 +20,11 @@ struct maybe {
 	bool known;
 	uint64_t value;
 };
+
+static inline struct maybe unless_zero(uint64_t value)
+{
+	return (struct maybe){ .known = value, .value = value };
+}
 
 /* Print JSON instead of text. */
 extern bool print_json;
@@ -56,6 +62,11 @@ const char *print_ballot(char text[BALLOT_SIZE], uint64_t ballot);
 
 /* The number, or null. */
 void json_maybe(const char *name, struct maybe number);
+void json_maybe_bool(const char *name, struct maybe truth);
+/* Null if @text is NULL or empty. */
+void json_maybe_string(const char *name, const char *text);
+/* An array of the ids in @set, by 1 << (id - 1). */
+void json_ids(const char *name, uint64_t set);
 
 #define TABLE_COLUMNS 13
 /**
@@ -71,12 +82,16 @@ struct table {
 	char **cells;
 };
 
+/* Add a cell for each of the @titles, which are separated by |. */
+void table_titles(struct table *table, const char *titles);
 __attribute__((format(printf, 2, 3)))
 void table_cell(struct table *table, const char *format, ...);
 /* Text that a user or another host chose. */
 void table_escaped(struct table *table, const char *text);
 /* A number, or "-" if it is not known. */
 void table_maybe(struct table *table, struct maybe number);
+/* Seconds since 1970 as local time, or "-" for 0. */
+void table_time(struct table *table, time_t time);
 /* Print the table, each line after @indent, and free the cells. */
 void table_print(struct table *table, const char *indent);
 

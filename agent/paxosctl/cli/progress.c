@@ -52,10 +52,7 @@ void progress_json(const struct progress *progress)
 	const struct control_work *work;
 	unsigned int i;
 
-	if (progress->knows_lifecycle)
-		json_put_string("lifecycle", progress->lifecycle.state);
-	else
-		json_put_null("lifecycle");
+	json_maybe_string("lifecycle", progress->knows_lifecycle ? progress->lifecycle.state : NULL);
 	damage_json(progress);
 	if (!progress->known) {
 		json_put_null("progress");
@@ -68,7 +65,7 @@ void progress_json(const struct progress *progress)
 		json_put_string("work", work->name);
 		json_put_string("unit", work->unit);
 		json_number("done", work->done);
-		json_maybe("total", (struct maybe){ work->total, work->total });
+		json_maybe("total", unless_zero(work->total));
 		json_end();
 	}
 	json_end();

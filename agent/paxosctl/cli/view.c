@@ -466,10 +466,7 @@ const char *view_build(const struct member_view *member)
 
 void view_json_build(const struct member_view *member)
 {
-	if (*member->build)
-		json_put_string("build", member->build);
-	else
-		json_put_null("build");
+	json_maybe_string("build", member->build);
 	json_maybe("knows_level", member->level);
 }
 

@@ -7,8 +7,6 @@
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
-const struct option_spec dlm_options[] = { OPTION_GROUP, OPTION_END };
-
 static const char *const states[LOCKSPACE_STATES] = {
 	[LOCKSPACE_ELSEWHERE] = "elsewhere",
 	[LOCKSPACE_RUNS] = "runs",
@@ -56,9 +54,6 @@ static void print_text(uint32_t group, const char *reason,
 		       const struct control_dlm *dlm,
 		       const struct control_lockspace *lockspaces)
 {
-	static const char *const heads[] = {
-		"LOCKSPACE", "STATE", "MEMBERS", "DEAD", "GENERATION",
-	};
 	struct table table = { .columns = 5, .right = 0x10 };
 	uint32_t i;
 
@@ -71,8 +66,7 @@ static void print_text(uint32_t group, const char *reason,
 	print_reason(NULL, dlm->why, 0);
 	if (!dlm->n)
 		return;
-	for (i = 0; i < table.columns; i++)
-		table_cell(&table, "%s", heads[i]);
+	table_titles(&table, "LOCKSPACE|STATE|MEMBERS|DEAD|GENERATION");
 	for (i = 0; i < dlm->n; i++) {
 		table_escaped(&table, lockspaces[i].name);
 		table_cell(&table, "%s", state_of(&lockspaces[i]));
@@ -86,40 +80,18 @@ static void print_text(uint32_t group, const char *reason,
 			     lockspaces[i].since);
 }
 
-static void json_hosts(const char *name, uint64_t hosts)
-{
-	unsigned int i;
-
-	json_put_array(name);
-	for (i = 0; i < PAXOS_NL_MEMBERS_MAX; i++)
-		if (hosts >> i & 1)
-			json_number(NULL, i + 1);
-	json_end();
-}
-
-static void json_reason(const char *name, const char *why)
-{
-	if (why[0])
-		json_put_string(name, why);
-	else
-		json_put_null(name);
-}
-
 static void json_lockspace(const struct control_lockspace *ls)
 {
 	json_put_object(NULL);
 	json_bytes("name", ls->name, strlen(ls->name));
 	json_put_string("state", state_of(ls));
-	json_hosts("members", ls->members);
-	json_hosts("dead", ls->lost);
+	json_ids("members", ls->members);
+	json_ids("dead", ls->lost);
 	json_number("generation", ls->generation);
 	json_number("number", ls->number);
-	json_hosts("waits_for", ls->waits);
-	json_reason("waits", ls->why);
-	if (ls->why[0])
-		json_number("waits_ms", ls->since);
-	else
-		json_put_null("waits_ms");
+	json_ids("waits_for", ls->waits);
+	json_maybe_string("waits", ls->why);
+	json_maybe("waits_ms", (struct maybe){ ls->why[0], ls->since });
 	json_number("changes", ls->changes);
 	json_number("recoveries", ls->recoveries);
 	json_end();
@@ -137,8 +109,8 @@ static void print_as_json(uint32_t group, const char *reason,
 	json_number("host", dlm->self);
 	json_bool("armed", dlm->armed);
 	json_number("lease_ms", dlm->lease);
-	json_reason("reason", reason);
-	json_reason("waits", dlm->why);
+	json_maybe_string("reason", reason);
+	json_maybe_string("waits", dlm->why);
 	json_put_array("lockspaces");
 	for (i = 0; i < dlm->n; i++)
 		json_lockspace(&lockspaces[i]);

@@ -36,8 +36,8 @@ static void print_as_json(const struct placement *service)
 {
 	json_put_object(NULL);
 	json_put_string("service", service->name);
-	json_maybe("owner", (struct maybe){ service->owner, service->owner });
-	json_maybe("preferred", (struct maybe){ service->prefer, service->prefer });
+	json_maybe("owner", unless_zero(service->owner));
+	json_maybe("preferred", unless_zero(service->prefer));
 	json_put_array("hosts");
 	for_each_host(id) {
 		const struct placement_host *host = &service->hosts[id];
@@ -64,7 +64,7 @@ static void add_row(struct table *table, const struct placement *service, uint8_
 	const struct placement_host *host = &service->hosts[id];
 
 	table_cell(table, "%s", service->name);
-	table_maybe(table, (struct maybe){ id, id });
+	table_maybe(table, unless_zero(id));
 	table_cell(table, "%s", *host->report.name ? host->report.name : "-");
 	table_cell(table, "%s%s%s", state_of(service, id),
 		   id && id == service->prefer ? ",preferred" : "",
@@ -88,9 +88,6 @@ static void add_rows(struct table *table, const struct placement *service)
 /* Returns how many services there are. */
 static unsigned int print_services(const struct paxos_result *list, const char *only)
 {
-	static const char *const heads[] = {
-		"SERVICE", "HOST", "NAME", "STATE", "FAILURES", "REASON",
-	};
 	struct table table = { .columns = 6, .right = 0x12 };
 	static struct placement service;
 	unsigned int n = 0;
@@ -103,8 +100,8 @@ static unsigned int print_services(const struct paxos_result *list, const char *
 			print_as_json(&service);
 			continue;
 		}
-		while (table.n_cells < table.columns)
-			table_cell(&table, "%s", heads[table.n_cells]);
+		if (!table.n_cells)
+			table_titles(&table, "SERVICE|HOST|NAME|STATE|FAILURES|REASON");
 		add_rows(&table, &service);
 	}
 	if (table.n_cells)

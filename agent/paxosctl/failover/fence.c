@@ -99,15 +99,10 @@ static void print_self(const struct fence_view *view)
 
 static void print_hosts(const struct fence_view *view)
 {
-	static const char *const heads[] = {
-		"HOST", "NAME", "STATE", "LEASE", "WATCHDOG", "PROGRAM",
-		"DISKS", "NO QUORUM",
-	};
 	struct table table = { .columns = 8, .right = 0x59 };
 	unsigned int i;
 
-	for (i = 0; i < table.columns; i++)
-		table_cell(&table, "%s", heads[i]);
+	table_titles(&table, "HOST|NAME|STATE|LEASE|WATCHDOG|PROGRAM|DISKS|NO QUORUM");
 	for (i = 0; i < view->n; i++) {
 		const struct fence_host *host = &view->hosts[i].host;
 
@@ -166,10 +161,7 @@ static void print_as_json(const struct fence_view *view)
 		json_number("remaining_ms", view->remaining);
 		json_bool("armed", view->armed);
 		json_bool("waits", view->waits);
-		if (view->period)
-			json_number("took_ms", view->took);
-		else
-			json_put_null("took_ms");
+		json_maybe("took_ms", (struct maybe){ view->period, view->took });
 		json_number("watchdog_ms", view->watchdog);
 		json_number("keep_ms", times.keep);
 		json_number("stop_ms", times.stop);

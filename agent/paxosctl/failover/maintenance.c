@@ -8,12 +8,6 @@
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
-const struct option_spec maintenance_options[] = {
-	OPTION_GROUP,
-	OPTION_TIMEOUT,
-	OPTION_END
-};
-
 /* It must work in a store that is full, or flooded with requests. */
 static int switch_mode(struct store *store, bool on)
 {

@@ -3,16 +3,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include "paxosctl/cli/subcommands.h"
 #include "resource/placement.h"
 #include "volume.h"
-
-const struct option_spec volume_list_options[] = {
-	OPTION_GROUP,
-	OPTION_TIMEOUT,
-	OPTION_END
-};
 
 void volume_take(const struct paxos_pair *pair, void *arg)
 {
@@ -119,34 +112,25 @@ static void print_as_json(const struct volume *volume)
 	json_put_object(NULL);
 	json_bytes("volume", volume->name, strlen(volume->name));
 	json_put_string("state", state_of(volume));
-	json_maybe("host", (struct maybe){ volume->host, volume->host });
+	json_maybe("host", unless_zero(volume->host));
 	json_bytes("name", volume->holder, strlen(volume->holder));
-	json_maybe("since", (struct maybe){ volume->since, volume->since });
+	json_maybe("since", unless_zero(volume->since));
 	json_number("token", volume->token);
 	json_end();
 }
 
 static void add_row(struct table *table, const struct volume *volume)
 {
-	const time_t since = volume->since;
-	char when[32] = "-";
-	struct tm tm;
-
-	if (since && localtime_r(&since, &tm))
-		strftime(when, sizeof(when), "%F %T", &tm);
 	table_escaped(table, volume->name);
 	table_cell(table, "%s", state_of(volume));
-	table_maybe(table, (struct maybe){ volume->host, volume->host });
+	table_maybe(table, unless_zero(volume->host));
 	table_escaped(table, volume->holder);
-	table_cell(table, "%s", when);
+	table_time(table, volume->since);
 	table_cell(table, "%" PRIu64, volume->token);
 }
 
 void volumes_print(const struct volumes *volumes, const struct fence_view *view)
 {
-	static const char *const heads[] = {
-		"VOLUME", "STATE", "HOST", "NAME", "SINCE", "TOKEN",
-	};
 	struct table table = { .columns = 6, .right = 0x24 };
 	size_t i;
 
@@ -159,8 +143,7 @@ void volumes_print(const struct volumes *volumes, const struct fence_view *view)
 		print("no volume is open on any host\n");
 		return;
 	}
-	for (i = 0; i < table.columns; i++)
-		table_cell(&table, "%s", heads[i]);
+	table_titles(&table, "VOLUME|STATE|HOST|NAME|SINCE|TOKEN");
 	for (i = 0; i < volumes->n; i++)
 		add_row(&table, &volumes->list[i]);
 	table_print(&table, "");

@@ -140,10 +140,7 @@ void entry_print_json(const struct entry *entry)
 	json_number("incarnation", entry->incarnation);
 	json_number("seq", entry->seq);
 	json_bytes("value", entry->value, entry->length);
-	if (text)
-		json_put_string("kv", text);
-	else
-		json_put_null("kv");
+	json_maybe_string("kv", text);
 	json_end();
 	free(text);
 }

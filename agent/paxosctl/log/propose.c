@@ -104,10 +104,7 @@ static int print_outcome(uint32_t group, const struct outcome *outcome)
 		json_maybe("elapsed_ns", outcome->elapsed);
 		json_maybe("up", outcome->up);
 		json_maybe("needed", outcome->needed);
-		if (chosen)
-			json_put_null("reason");
-		else
-			json_put_string("reason", outcome->reason);
+		json_maybe_string("reason", chosen ? NULL : outcome->reason);
 		json_end();
 	} else if (chosen) {
 		print("slot %" PRIu64 ", %s\n", outcome->slot.value,

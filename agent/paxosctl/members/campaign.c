@@ -48,10 +48,7 @@ static int report(const struct arguments *arguments,
 		json_number("group", view->id);
 		json_bool("leads", leads(view));
 		json_put_string("ballot", ballot);
-		if (leads(view) || !*reason)
-			json_put_null("reason");
-		else
-			json_put_string("reason", reason);
+		json_maybe_string("reason", leads(view) ? NULL : reason);
 		json_end();
 	} else if (leads(view)) {
 		print("member %u leads, ballot %s\n", view->self, ballot);

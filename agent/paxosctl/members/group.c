@@ -45,11 +45,6 @@ const struct option_spec group_set_options[] = {
 	OPTION_END
 };
 
-const struct option_spec start_options[] = {
-	OPTION_GROUP,
-	OPTION_END
-};
-
 const char *parse_member(const char *text, struct config_member *member)
 {
 	static const char form[] =

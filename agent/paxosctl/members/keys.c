@@ -5,8 +5,6 @@
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
-const struct option_spec keys_options[] = { OPTION_GROUP, OPTION_END };
-
 /* "5f3a91c1", "-": there is none */
 static void cell_key(struct table *table, uint32_t key)
 {
@@ -36,9 +34,7 @@ static void print_text(uint32_t group, const struct control_group_keys *answer)
 	unsigned int i;
 
 	print("group %u\n", group);
-	table_cell(&table, "MEMBER");
-	table_cell(&table, "USES");
-	table_cell(&table, "ACCEPTS, TOO");
+	table_titles(&table, "MEMBER|USES|ACCEPTS, TOO");
 	for (i = 0; i < answer->n; i++) {
 		member = &answer->members[i];
 		table_cell(&table, "%u", member->id);
@@ -59,10 +55,7 @@ static void json_key(const char *name, uint32_t key)
 	char text[9];
 
 	snprintf(text, sizeof(text), "%08" PRIx32, key);
-	if (key)
-		json_put_string(name, text);
-	else
-		json_put_null(name);
+	json_maybe_string(name, key ? text : NULL);
 }
 
 static void print_as_json(uint32_t group,

@@ -75,11 +75,6 @@ static void await_epoch(const struct asking *asking, uint64_t epoch)
 		change_nap();
 }
 
-static struct maybe unless_zero(uint64_t value)
-{
-	return (struct maybe){ .known = value, .value = value };
-}
-
 /* Returns 0 with @change filled in, or -1 with @failure. */
 static int take_answer(const struct relay_answer *answer, uint8_t leader,
 		       struct change *change, struct failure *failure)

@@ -5,12 +5,6 @@
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
-const struct option_spec level_options[] = {
-	OPTION_GROUP,
-	OPTION_TIMEOUT,
-	OPTION_END
-};
-
 /* The highest level that all members know, if all their builds are known. */
 static struct maybe known_to_all(const struct group_view *view)
 {
@@ -53,9 +47,7 @@ static void show(const struct group_view *view)
 
 	print("group %u: feature level %" PRIu64 "\n", view->id,
 	      view->level.value);
-	table_cell(&table, "MEMBER");
-	table_cell(&table, "BUILD");
-	table_cell(&table, "KNOWS");
+	table_titles(&table, "MEMBER|BUILD|KNOWS");
 	for (i = 0; i < view->n_members; i++) {
 		table_cell(&table, "%u", view->members[i].id);
 		table_cell(&table, "%s", view_build(&view->members[i]));

@@ -15,12 +15,6 @@
 #define WAIT_DEFAULT_MS	60000
 #define OUTDATED	(-2)	/* instead of an exit status: begin again, with a fresh view */
 
-const struct option_spec member_options[] = {
-	OPTION_GROUP,
-	OPTION_TIMEOUT,
-	OPTION_END
-};
-
 const struct option_spec member_wait_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,

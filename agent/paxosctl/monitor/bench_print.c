@@ -44,11 +44,8 @@ static void row_json(const struct bench *bench, const struct group_view *view,
 	json_put_object(NULL);
 	json_number("group", view->id);
 	json_number("self", view->self);
-	json_maybe("leader", (struct maybe){ row->leader != 0, row->leader });
-	if (row->leader)
-		json_bool("leads", row->leader == view->self);
-	else
-		json_put_null("leads");
+	json_maybe("leader", unless_zero(row->leader));
+	json_maybe_bool("leads", (struct maybe){ row->leader, row->leader == view->self });
 	json_number("voters", view_voters(view));
 	json_put_string("durability", durability(view));
 	json_put_string("operation", bench_operation(row));
@@ -112,10 +109,7 @@ void bench_print(const struct bench *bench, const struct group_view *view,
 	print_role(view, rows, n);
 	print("; voters %u, %s, %zu-byte values\n", view_voters(view), durability(view),
 	      bench->value.length);
-	table_cell(&table, "OP");
-	table_cell(&table, "PARALLEL");
-	table_cell(&table, "COUNT");
-	table_cell(&table, "RATE/S");
+	table_titles(&table, "OP|PARALLEL|COUNT|RATE/S");
 	for (i = 0; i < PERCENTILES; i++)
 		table_cell(&table, "%s", percentiles[i].heading);
 	table_cell(&table, "LIMIT");

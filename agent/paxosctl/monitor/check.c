@@ -188,10 +188,7 @@ static int check_group(const struct group_view *view)
 		json_number("group", view->id);
 		json_put_string("check", no_quorum ? "no quorum" :
 					 wrong ? "wrong" : "fine");
-		if (wrong)
-			json_put_string("reason", text);
-		else
-			json_put_null("reason");
+		json_maybe_string("reason", wrong ? text : NULL);
 		warnings_json(&view->warnings);
 		json_end();
 	} else if (wrong) {

@@ -5,8 +5,6 @@
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
-const struct option_spec detector_options[] = { OPTION_GROUP, OPTION_END };
-
 static void cell_us(struct table *table, double us)
 {
 	char text[DURATION_SIZE];
@@ -16,15 +14,10 @@ static void cell_us(struct table *table, double us)
 
 static void print_peers(const struct control_detector *answer)
 {
-	static const char *const heads[] = {
-		"MEMBER", "AGENT", "SILENT", "PHI", "THRESHOLD", "TIMEOUT",
-		"MEAN", "DEVIATION", "GAPS", "MISTAKES", "FAILURES", "LATE",
-	};
 	struct table table = { .columns = 12, .right = 0xffd };
 	unsigned int i;
 
-	for (i = 0; i < table.columns; i++)
-		table_cell(&table, "%s", heads[i]);
+	table_titles(&table, "MEMBER|AGENT|SILENT|PHI|THRESHOLD|TIMEOUT|MEAN|DEVIATION|GAPS|MISTAKES|FAILURES|LATE");
 	for (i = 0; i < answer->n; i++) {
 		const struct control_peer *peer = &answer->peers[i];
 

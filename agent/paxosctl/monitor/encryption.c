@@ -60,7 +60,6 @@ void encryption_print(const struct group_view *view)
 void encryption_json(const struct group_view *view)
 {
 	const struct progress *agent = &view->progress;
-	unsigned int id;
 
 	json_bool("encrypted", all_have(view, PAXOS_NL_ENCRYPTION_YES));
 	json_bool("kernel_can_encrypt", view->encryption.known);
@@ -72,10 +71,6 @@ void encryption_json(const struct group_view *view)
 		return;
 	}
 	json_put_string("agent_encryption", mode_name(agent->encryption.mode));
-	json_put_array("plain_members");
-	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
-		if (agent->encryption.plain >> (id - 1) & 1)
-			json_number(NULL, id);
-	json_end();
+	json_ids("plain_members", agent->encryption.plain);
 	json_number("plain_heartbeats", agent->encryption.refused);
 }

@@ -34,14 +34,8 @@ static void json_health(const struct health *health, bool well)
 	json_number("group", view->id);
 	json_bool("healthy", well);
 	json_put_string("outcome", name_outcome(outcome->outcome));
-	if (well)
-		json_put_null("reason");
-	else
-		json_put_string("reason", health_problem(health));
-	if (view->leader)
-		json_number("leader", view->leader);
-	else
-		json_put_null("leader");
+	json_maybe_string("reason", health_problem(health));
+	json_maybe("leader", unless_zero(view->leader));
 	json_number("voters", view_voters(view));
 	json_maybe("up", view->up);
 	json_number("needed", view_needed(view));

@@ -50,10 +50,7 @@ static bool can_stop(const struct group_view *view, unsigned int id)
 	json_number("group", view->id);
 	json_number("member", id);
 	json_bool("can_stop", !reason);
-	if (reason)
-		json_put_string("reason", reason);
-	else
-		json_put_null("reason");
+	json_maybe_string("reason", reason);
 	json_end();
 	return !reason;
 }

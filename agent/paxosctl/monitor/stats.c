@@ -131,10 +131,7 @@ static int take_statistics(struct nlmsghdr *message, void *arg)
 
 	if (print_json) {
 		json_put_object(NULL);
-		if (statistics->group)
-			json_number("group", statistics->group);
-		else
-			json_put_null("group");
+		json_maybe("group", unless_zero(statistics->group));
 		json_put_object("counters");
 		print_counters(message, PAXOS_A_COUNTER, true, &table);
 		json_end();

@@ -158,10 +158,6 @@ static bool has_generations(const struct group_view *view)
 
 static void print_members(const struct group_view *view, const char *indent)
 {
-	static const char *const heads[] = {
-		"MEMBER", "ADDRESS", "KERNEL", "AGENT", "ROLE", "COMMIT",
-		"LAG", "RTT",
-	};
 	/* With Durability = memory there is no disk. */
 	const bool disk = view->durability != PAXOS_NL_DURABILITY_MEMORY;
 	const bool builds = builds_differ(view);
@@ -175,8 +171,7 @@ static void print_members(const struct group_view *view, const char *indent)
 	unsigned int i;
 	bool self;
 
-	for (i = 0; i < 8; i++)
-		table_cell(&table, "%s", heads[i]);
+	table_titles(&table, "MEMBER|ADDRESS|KERNEL|AGENT|ROLE|COMMIT|LAG|RTT");
 	if (disk) {
 		table_cell(&table, "DURABLE");
 		table.right |= 0x100;
@@ -187,10 +182,8 @@ static void print_members(const struct group_view *view, const char *indent)
 	}
 	if (builds)
 		table_cell(&table, "BUILD");
-	if (links) {
-		table_cell(&table, "SECOND");
-		table_cell(&table, "LINK");
-	}
+	if (links)
+		table_titles(&table, "SECOND|LINK");
 	for (i = 0; i < view->n_members; i++) {
 		member = &view->members[i];
 		self = member->id == view->self;
@@ -220,9 +213,6 @@ static void print_members(const struct group_view *view, const char *indent)
 /* The consumers in this host's kernel, if there are any. */
 static void print_consumers(const struct group_view *view)
 {
-	static const char *const heads[] = {
-		"CONSUMER", "APPLIED", "LAG", "STATE",
-	};
 	struct table table = { .columns = 4, .right = 0x6 };
 	const struct consumer_view *consumer;
 	char ago[DURATION_SIZE];
@@ -230,8 +220,7 @@ static void print_consumers(const struct group_view *view)
 
 	if (!view->n_consumers)
 		return;
-	for (i = 0; i < table.columns; i++)
-		table_cell(&table, "%s", heads[i]);
+	table_titles(&table, "CONSUMER|APPLIED|LAG|STATE");
 	for (i = 0; i < view->n_consumers; i++) {
 		consumer = &view->consumers[i];
 		table_cell(&table, "%s", consumer->name);
@@ -427,29 +416,15 @@ static void json_ballot(const char *name, struct maybe ballot)
 {
 	char text[BALLOT_SIZE];
 
-	if (ballot.value)
-		json_put_string(name, print_ballot(text, ballot.value));
-	else
-		json_put_null(name);
+	json_maybe_string(name, ballot.value ? print_ballot(text, ballot.value) : NULL);
 }
 
 static void json_links(const struct member_view *member)
 {
-	unsigned int link;
-
-	if (member->second[0])
-		json_put_string("second_address", member->second);
-	else
-		json_put_null("second_address");
+	json_maybe_string("second_address", member->second);
 	json_maybe("link", member->link);
-	for (link = 1; link <= 2; link++) {
-		const char *name = link == 1 ? "link1_up" : "link2_up";
-
-		if (member->link.known)
-			json_bool(name, member->links_up >> (link - 1) & 1);
-		else
-			json_put_null(name);
-	}
+	json_maybe_bool("link1_up", (struct maybe){ member->link.known, member->links_up & 1 });
+	json_maybe_bool("link2_up", (struct maybe){ member->link.known, member->links_up & 2 });
 }
 
 void status_json_member(const struct group_view *view,
@@ -461,23 +436,12 @@ void status_json_member(const struct group_view *view,
 	json_number("member", member->id);
 	json_put_string("address", member->address);
 	json_put_string("role", name_role(member->role));
-	if (self)
-		json_bool("up", true);
-	else if (member->up.known)
-		json_bool("up", member->up.value);
-	else
-		json_put_null("up");
+	json_maybe_bool("up", self ? (struct maybe){ true, true } : member->up);
 	json_maybe("heard_ms", member->heard);
 	json_maybe("agent_heard_ms", member->agent_heard);
-	if (member->suspected.known)
-		json_bool("suspected", member->suspected.value);
-	else
-		json_put_null("suspected");
+	json_maybe_bool("suspected", member->suspected);
 	json_maybe("same_slot", member->same);
-	if (member->differs.value)
-		json_number("diverged_slot", member->differs.value);
-	else
-		json_put_null("diverged_slot");
+	json_maybe("diverged_slot", unless_zero(member->differs.value));
 	json_maybe("other_key_ms", member->other_key);
 	json_maybe("other_mode_ms", member->other_mode);
 	json_maybe("path_bytes", member->path);
@@ -524,14 +488,8 @@ void status_print_json(const struct group_view *view)
 	json_put_string("state", name_state(view->state));
 	json_put_string("phase", name_phase(view->phase));
 	json_put_string("wait", standing_wait_name(view->wait) ?: "unknown");
-	if (*view_reason(view, reason))
-		json_put_string("reason", reason);
-	else
-		json_put_null("reason");
-	if (view->leader)
-		json_number("leader", view->leader);
-	else
-		json_put_null("leader");
+	json_maybe_string("reason", view_reason(view, reason));
+	json_maybe("leader", unless_zero(view->leader));
 	json_ballot("ballot", view->ballot);
 	json_ballot("promised", view->promised);
 	json_maybe("epoch", view->epoch);
@@ -556,18 +514,10 @@ void status_print_json(const struct group_view *view)
 	json_maybe("log_held_by", view->space_held);
 	json_maybe("snapshot", view->snapshot);
 	json_bool("log_unsaved", view->unsaved.known);
-	if (view->missing[0])
-		json_put_string("snapshot_lacks", view->missing);
-	else
-		json_put_null("snapshot_lacks");
+	json_maybe_string("snapshot_lacks", view->missing);
 	json_maybe("log_lacks_below", view->trimmed);
-	if (view->checksum.value) {
-		snprintf(checksum, sizeof(checksum), "%016" PRIx64,
-			 view->checksum.value);
-		json_put_string("checksum", checksum);
-	} else {
-		json_put_null("checksum");
-	}
+	snprintf(checksum, sizeof(checksum), "%016" PRIx64, view->checksum.value);
+	json_maybe_string("checksum", view->checksum.value ? checksum : NULL);
 	json_maybe("diverged_slot", view->diverged);
 	json_bool("halted", view->halted);
 	json_maybe("forgot_record", view->forgot);
@@ -597,8 +547,6 @@ void status_print_json(const struct group_view *view)
 	progress_json(&view->progress);
 	json_end();
 }
-
-const struct option_spec member_list_options[] = { OPTION_GROUP, OPTION_END };
 
 int run_member_list(const struct arguments *arguments)
 {

@@ -82,10 +82,7 @@ static void print_vitals(const struct control_health *health)
 
 	if (!health->n_members)
 		return;
-	table_cell(&table, "MEMBER");
-	table_cell(&table, "WORKS");
-	table_cell(&table, "SYNC");
-	table_cell(&table, "LOSS");
+	table_titles(&table, "MEMBER|WORKS|SYNC|LOSS");
 	for (unsigned int i = 0; i < health->n_members; i++) {
 		const struct control_vitals *member = &health->members[i];
 

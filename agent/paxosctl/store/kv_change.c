@@ -44,12 +44,6 @@ const struct option_spec kv_txn_options[] = {
 	OPTION_END
 };
 
-const struct option_spec kv_change_options[] = {
-	OPTION_GROUP,
-	OPTION_TIMEOUT,
-	OPTION_END
-};
-
 static void print_changed(const struct paxos_result *changed, bool txn)
 {
 	if (print_json) {

@@ -21,15 +21,10 @@ static const char *name_of(const struct paxos_grant *grant)
 
 static void take_json(void *context, const struct paxos_grant *grant)
 {
-	const char *name = name_of(grant);
-
 	(void)context;
 	json_put_object(NULL);
 	json_number(grant->group ? "gid" : "uid", grant->id);
-	if (name)
-		json_put_string("name", name);
-	else
-		json_put_null("name");
+	json_maybe_string("name", name_of(grant));
 	json_bytes("prefix", grant->prefix.at, grant->prefix.length);
 	json_bool("write", grant->write);
 	json_maybe("quota", (struct maybe){ grant->write, grant->quota });
@@ -42,12 +37,8 @@ static void take_row(void *context, const struct paxos_grant *grant)
 	struct table *table = context;
 	char *text;
 
-	if (!table->n_cells) {
-		table_cell(table, "WHO");
-		table_cell(table, "MAY");
-		table_cell(table, "PREFIX");
-		table_cell(table, "QUOTA");
-	}
+	if (!table->n_cells)
+		table_titles(table, "WHO|MAY|PREFIX|QUOTA");
 	text = name ? text_escaped(name, strlen(name)) : NULL;
 	if (text)
 		table_cell(table, "%s%s", mark, text);

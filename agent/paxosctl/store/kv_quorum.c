@@ -119,7 +119,7 @@ static void json_answers(const struct answers *answers, const char *key,
 
 	json_put_object(NULL);
 	json_bytes("key", key, strlen(key));
-	json_maybe("slot", (struct maybe){ slot, slot });
+	json_maybe("slot", unless_zero(slot));
 	json_number("voters", answers->voters);
 	json_number("answered", answers->heard);
 	json_put_array("answers");
@@ -178,11 +178,7 @@ static void table_answers(const struct answers *answers, uint64_t slot)
 	struct table table = { .columns = 5, .right = 7 };
 	unsigned int i;
 
-	table_cell(&table, "MEMBER");
-	table_cell(&table, "APPLIED");
-	table_cell(&table, "REVISION");
-	table_cell(&table, "VALUE");
-	table_cell(&table, "%s", "");
+	table_titles(&table, "MEMBER|APPLIED|REVISION|VALUE|");
 	for (i = 0; i < answers->n; i++)
 		row(&table, answers, answers->of[i], slot);
 	table_print(&table, "");

@@ -19,12 +19,6 @@ const struct option_spec kv_watch_options[] = {
 	OPTION_END
 };
 
-const struct option_spec kv_status_options[] = {
-	OPTION_GROUP,
-	OPTION_TIMEOUT,
-	OPTION_END
-};
-
 static void print_event(const struct paxos_pair *pair)
 {
 	const bool put = pair->version;

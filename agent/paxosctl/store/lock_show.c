@@ -105,12 +105,6 @@ static void show_json(const struct wanted *wanted, bool held)
 static void show_row(struct table *table, const struct wanted *wanted,
 		     bool held)
 {
-	const time_t since = wanted->since;
-	char when[32] = "-";
-	struct tm tm;
-
-	if (since && localtime_r(&since, &tm))
-		strftime(when, sizeof(when), "%F %T", &tm);
 	table_cell(table, "%s%s", held ? "holds" : "waits",
 		   wanted->shared ? ", shared" : "");
 	if (*wanted->host) {
@@ -120,15 +114,12 @@ static void show_row(struct table *table, const struct wanted *wanted,
 		table_cell(table, "-");
 		table_cell(table, "-");
 	}
-	table_cell(table, "%s", when);
+	table_time(table, wanted->since);
 	table_cell(table, "%" PRIu64, wanted->token);
 }
 
 int lock_show(struct store *store, const char *prefix)
 {
-	static const char *const heads[] = {
-		"", "HOST", "PROCESS", "SINCE", "TOKEN",
-	};
 	struct table table = { .columns = 5, .right = 0x14 };
 	struct wanting wanting = { .prefix = strlen(prefix) };
 	int result;
@@ -142,8 +133,8 @@ int lock_show(struct store *store, const char *prefix)
 		return result;
 	}
 	qsort(wanting.list, wanting.n, sizeof(*wanting.list), by_token);
-	for (i = 0; i < table.columns && !print_json; i++)
-		table_cell(&table, "%s", heads[i]);
+	if (!print_json)
+		table_titles(&table, "|HOST|PROCESS|SINCE|TOKEN");
 	for (i = 0; i < wanting.n; i++) {
 		const struct wanted *wanted = &wanting.list[i];
 

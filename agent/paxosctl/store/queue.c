@@ -37,12 +37,6 @@ const struct option_spec queue_release_options[] = {
 	OPTION_END
 };
 
-const struct option_spec queue_options[] = {
-	OPTION_GROUP,
-	OPTION_TIMEOUT,
-	OPTION_END
-};
-
 int run_queue_push(const struct arguments *arguments)
 {
 	struct paxos_request request = {
@@ -96,7 +90,7 @@ static void print_popped(const struct paxos_result *popped, bool raw)
 		json_bytes("id", key.at, key.length);
 		json_number("token", popped->revision);
 		json_bytes("value", value.at, value.length);
-		json_maybe("deliveries", (struct maybe){ popped->deliveries, popped->deliveries });
+		json_maybe("deliveries", unless_zero(popped->deliveries));
 		json_end();
 	} else if (raw) {
 		print_raw(value.at, value.length);

@@ -60,14 +60,8 @@ static int list_one(struct store *store, struct table *table, const char *name)
 		json_end();
 		return EXIT_FINE;
 	}
-	if (!table->n_cells) {
-		static const char *const heads[] = {
-			"QUEUE", "ITEMS", "CLAIMED", "DELAYED", "DEAD", "AGE", "OLDEST",
-		};
-
-		for (unsigned int i = 0; i < table->columns; i++)
-			table_cell(table, "%s", heads[i]);
-	}
+	if (!table->n_cells)
+		table_titles(table, "QUEUE|ITEMS|CLAIMED|DELAYED|DEAD|AGE|OLDEST");
 	table_escaped(table, name);
 	table_cell(table, "%" PRIu64, queue->count);
 	table_cell(table, "%" PRIu64, queue->claimed);

@@ -31,12 +31,6 @@ const struct option_spec service_register_options[] = {
 	OPTION_END
 };
 
-const struct option_spec service_options[] = {
-	OPTION_GROUP,
-	OPTION_TIMEOUT,
-	OPTION_END
-};
-
 const struct option_spec service_watch_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
