@@ -6,6 +6,7 @@
  */
 #include <string.h>
 #include "lib/paxosclient.h"
+#include "paxosctl/failover/fence.h"
 #include "paxosctl/failover/hosts.h"
 
 #define KEYS_MAX 200	/* that are offered */
@@ -19,19 +20,14 @@ static void offer(const char *candidate, size_t length, const char *start)
 
 static void offer_groups(const char *start)
 {
-	struct kernel *kernel = kernel_open();
-	struct views views;
+	struct views views = views_peek();
 	char id[16];
-	unsigned int i;
 
-	if (kernel && !views_get(kernel, &views)) {
-		for (i = 0; i < views.n; i++) {
-			snprintf(id, sizeof(id), "%u", views.views[i].id);
-			offer(id, strlen(id), start);
-		}
-		views_free(&views);
+	for (unsigned int i = 0; i < views.n; i++) {
+		snprintf(id, sizeof(id), "%u", views.views[i].id);
+		offer(id, strlen(id), start);
 	}
-	kernel_close(kernel);
+	views_free(&views);
 }
 
 /* Another host chose this name, and a shell will read it: no quotes, no ; and so on. */
@@ -51,14 +47,11 @@ static bool is_harmless(const char *key, size_t length)
 /* Offer the hosts of all groups: --group may come only later. */
 static void offer_hosts(const char *start)
 {
-	struct kernel *kernel = kernel_open();
-	struct views views = { 0 };
+	struct views views = views_peek();
 	static struct hosts hosts;
 	unsigned int i, j;
 	char id[16];
 
-	if (kernel)
-		views_get(kernel, &views);
 	for (i = 0; i < views.n; i++) {
 		hosts.view = views.views[i];
 		hosts_read_names(&hosts);
@@ -72,7 +65,6 @@ static void offer_hosts(const char *start)
 	}
 	offer("self", 4, start);
 	views_free(&views);
-	kernel_close(kernel);
 }
 
 static void offer_keys_of(uint32_t group, const char *start)
@@ -102,20 +94,12 @@ static void offer_keys_of(uint32_t group, const char *start)
 /* Only of stores that this host holds: asking makes it hold another one. */
 static void offer_keys(const char *start)
 {
-	struct kernel *kernel = kernel_open();
-	struct views views;
-	unsigned int i, j;
+	struct views views = views_peek();
 
-	if (!kernel || views_get(kernel, &views)) {
-		kernel_close(kernel);
-		return;
-	}
-	for (i = 0; i < views.n; i++)
-		for (j = 0; j < views.views[i].n_consumers; j++)
-			if (!strcmp(views.views[i].consumers[j].name, "kv"))
-				offer_keys_of(views.views[i].id, start);
+	for (unsigned int i = 0; i < views.n; i++)
+		if (fence_holds_store(&views.views[i]))
+			offer_keys_of(views.views[i].id, start);
 	views_free(&views);
-	kernel_close(kernel);
 }
 
 /* Offer what @value, as --help names it, can be. */

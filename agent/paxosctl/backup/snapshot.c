@@ -55,29 +55,6 @@ static int open_rescued(const struct arguments *arguments, uint32_t group,
 	return -1;
 }
 
-/* Would a snapshot from the kernel hold every subsystem? */
-static bool is_complete(uint32_t group)
-{
-	struct kernel *kernel = kernel_open();
-	struct group_view view;
-	const bool complete = kernel && !view_get(kernel, group, &view) &&
-			      !view.missing[0];
-
-	kernel_close(kernel);
-	return complete;
-}
-
-static bool leads_alone(uint32_t group)
-{
-	struct kernel *kernel = kernel_open();
-	struct group_view view;
-	const bool alone = kernel && !view_get(kernel, group, &view) &&
-			   view_voters(&view) == 1 && view.leader == view.self;
-
-	kernel_close(kernel);
-	return alone;
-}
-
 /*
  * Like open_rescued(), but through the agent, if it has its state directory. If the only
  * voter has lost that, no better copy exists, and @rescue is set.
@@ -88,19 +65,20 @@ static int open_taken(const struct arguments *arguments, uint32_t group,
 {
 	static struct control_snapshot answer;
 	char error[sizeof(answer.directory) + 256];
+	struct group_view view;
 	int fd;
 
 	if (control_take_snapshot(group, wait, &answer, error, sizeof(error))) {
 		wrong(arguments, "%s", error);
 		return -1;
 	}
-	if (answer.lost && !is_complete(group)) {
+	if (answer.lost && (!view_peek(group, &view) || view.missing[0])) {
 		wrong(arguments, "the state directory is gone, and a subsystem is not loaded: --rescue saves the others");
 		return -1;
 	}
 	if (answer.lost) {
 		complain("the state directory is gone: saving what this host's kernel holds");
-		*rescue = leads_alone(group);
+		*rescue = view_voters(&view) == 1 && view.leader == view.self;
 		*mark = SNAPSHOT_RESCUED;
 		return open_rescued(arguments, group, slot);
 	}
@@ -221,22 +199,18 @@ int snapshot_take_complete(const struct arguments *arguments, uint32_t group,
 
 int run_snapshot_save(const struct arguments *arguments)
 {
-	uint32_t group, timeout, wait = CONTROL_SNAPSHOT_MS;
+	uint32_t group = 0, timeout, wait = CONTROL_SNAPSHOT_MS;
 	struct outcome barrier;
 	struct kernel *kernel;
-	int result;
 
 	if (argument_time(arguments, "wait", 1, &wait) || argument_timeout(arguments, &timeout))
 		return EXIT_ERROR;
 	if (!argument(arguments, "timeout") && wait < timeout)
 		timeout = wait;
-	kernel = view_connect(arguments);
+	kernel = view_open(arguments, &group);
 	if (!kernel)
 		return EXIT_ERROR;
-	result = view_choose(arguments, kernel, &group);
-	if (!result)
-		snapshot_barrier(kernel, group, timeout, argument(arguments, "rescue") ? 0 : wait,
-				 &barrier);
+	snapshot_barrier(kernel, group, timeout, argument(arguments, "rescue") ? 0 : wait, &barrier);
 	kernel_close(kernel);
-	return result ? EXIT_ERROR : save(arguments, group, wait, &barrier);
+	return save(arguments, group, wait, &barrier);
 }

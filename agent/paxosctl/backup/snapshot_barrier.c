@@ -12,10 +12,9 @@
 static bool barrier_try(struct kernel *kernel, uint32_t group, uint32_t timeout,
 			struct outcome *outcome)
 {
-	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_READ);
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_READ, group);
 	const struct failure *failure;
 
-	nla_put_u32(request, PAXOS_A_GROUP, group);
 	nla_put_u32(request, PAXOS_A_TIMEOUT, timeout);
 	if (!outcome_get(kernel, request, group, outcome))
 		return outcome->outcome == PAXOS_NL_OUTCOME_CHOSEN || outcome->removed;

@@ -6,21 +6,11 @@
 
 int run_trust(const struct arguments *arguments)
 {
-	struct kernel *kernel = view_connect(arguments);
 	struct control_trust answer;
-	char error[256];
-	uint32_t group;
-	int result;
+	uint32_t group = 0;
 
-	if (!kernel)
+	if (view_ask_agent(arguments, &group, CONTROL_TRUST, &answer, sizeof(answer)))
 		return EXIT_ERROR;
-	result = view_choose(arguments, kernel, &group);
-	kernel_close(kernel);
-	if (result)
-		return EXIT_ERROR;
-	if (control_ask(group, CONTROL_TRUST, CONTROL_PATIENCE_MS, &answer, sizeof(answer),
-			error, sizeof(error)))
-		return wrong(arguments, "%s", error);
 	if (answer.refused)
 		return wrong(arguments, "only root and the agent's user may do this");
 	if (!answer.disputed)

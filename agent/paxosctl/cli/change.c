@@ -20,10 +20,8 @@ int change_begin(struct asking *asking, const struct arguments *arguments)
 	asking->arguments = arguments;
 	if (argument_timeout(arguments, &asking->timeout))
 		return -1;
-	asking->kernel = view_connect(arguments);
-	if (!asking->kernel)
-		return -1;
-	return view_choose(arguments, asking->kernel, &asking->group);
+	asking->kernel = view_open(arguments, &asking->group);
+	return asking->kernel ? 0 : -1;
 }
 
 void change_settle(const struct asking *asking, uint64_t epoch)

@@ -21,7 +21,7 @@ struct change {
 	struct maybe slot, elapsed, epoch;
 };
 
-/* Returns 0, or -1 after a complaint. Close asking->kernel in any case. */
+/* Opens asking->kernel, for the caller to close. Returns 0, or -1 after a complaint. */
 int change_begin(struct asking *asking, const struct arguments *arguments);
 /*
  * Wait until this kernel knows a leader in the epoch of the change, itself or

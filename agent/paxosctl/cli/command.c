@@ -223,6 +223,16 @@ int argument_number(const struct arguments *arguments, const char *name,
 	return -1;
 }
 
+int parse_group(const struct arguments *arguments, const char *text, uint32_t *group)
+{
+	uint64_t number;
+
+	if (!parse_number(text, 1, UINT32_MAX, &number))
+		return wrong(arguments, "a group is a number from 1 to 4294967295, not '%s'", text);
+	*group = number;
+	return EXIT_FINE;
+}
+
 static const char *time_text(char text[16], uint32_t ms)
 {
 	snprintf(text, 16, ms % 1000 ? "%ums" : "%us", ms % 1000 ? ms : ms / 1000);

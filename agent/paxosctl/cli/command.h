@@ -113,6 +113,8 @@ int wrong(const struct arguments *arguments, const char *format, ...);
 
 bool parse_number(const char *text, uint64_t least, uint64_t most,
 		  uint64_t *number);
+/* A group's number. Returns EXIT_FINE, or EXIT_ERROR after a complaint. */
+int parse_group(const struct arguments *arguments, const char *text, uint32_t *group);
 /* "1.5s", "2m", "2" (seconds). Returns EXIT_FINE, or EXIT_ERROR after a complaint about @what. */
 int parse_time(const struct arguments *arguments, const char *what, const char *text,
 	       uint32_t least, uint32_t most, uint32_t *ms);

@@ -114,7 +114,7 @@ void kernel_set_failure(struct kernel *kernel, const struct failure *failure)
 	kernel->failure = *failure;
 }
 
-struct nl_msg *kernel_request(const struct kernel *kernel, uint8_t cmd)
+struct nl_msg *kernel_request(const struct kernel *kernel, uint8_t cmd, uint32_t group)
 {
 	struct nl_msg *request = nlmsg_alloc_size(MESSAGE_SIZE);
 
@@ -122,6 +122,8 @@ struct nl_msg *kernel_request(const struct kernel *kernel, uint8_t cmd)
 				     kernel->family, 0, NLM_F_REQUEST, cmd,
 				     PAXOS_GENL_VERSION))
 		abort();
+	if (group)
+		nla_put_u32(request, PAXOS_A_GROUP, group);
 	return request;
 }
 

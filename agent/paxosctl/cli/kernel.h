@@ -44,8 +44,8 @@ const struct failure *kernel_failure(const struct kernel *kernel);
 /* For a failure of an earlier call, or of the kernel of another host. */
 void kernel_set_failure(struct kernel *kernel, const struct failure *failure);
 
-/* A message with room for a value, to be filled and passed to kernel_call(). */
-struct nl_msg *kernel_request(const struct kernel *kernel, uint8_t cmd);
+/* A message about @group (0: none) with room for a value, to be passed to kernel_call(). */
+struct nl_msg *kernel_request(const struct kernel *kernel, uint8_t cmd, uint32_t group);
 /*
  * kernel_call - send @request, which it frees, and take the answer
  *

@@ -177,9 +177,8 @@ static int take_view(struct nlmsghdr *message, void *arg)
 
 int view_get(struct kernel *kernel, uint32_t group, struct group_view *view)
 {
-	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_GROUP_GET);
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_GROUP_GET, group);
 
-	nla_put_u32(request, PAXOS_A_GROUP, group);
 	return kernel_call(kernel, request, REPLY_ONE, take_view, view);
 }
 
@@ -202,7 +201,7 @@ int views_get(struct kernel *kernel, struct views *views)
 	views->views = NULL;
 	for (tries = 0; tries < 10 && result; tries++) {
 		views->n = 0;
-		request = kernel_request(kernel, PAXOS_CMD_GROUP_GET);
+		request = kernel_request(kernel, PAXOS_CMD_GROUP_GET, 0);
 		result = kernel_call(kernel, request, REPLY_DUMP, take_views,
 				     views);
 		if (result && kernel_failure(kernel)->error != EINTR)
@@ -218,6 +217,26 @@ void views_free(struct views *views)
 	free(views->views);
 	views->views = NULL;
 	views->n = 0;
+}
+
+bool view_peek(uint32_t group, struct group_view *view)
+{
+	struct kernel *kernel = kernel_open();
+	const bool found = kernel && !view_get(kernel, group, view);
+
+	kernel_close(kernel);
+	return found;
+}
+
+struct views views_peek(void)
+{
+	struct kernel *kernel = kernel_open();
+	struct views views = { 0 };
+
+	if (kernel)
+		views_get(kernel, &views);
+	kernel_close(kernel);
+	return views;
 }
 
 unsigned int view_voters(const struct group_view *view)
@@ -502,8 +521,7 @@ static void list_groups(struct kernel *kernel, char *text, size_t size)
 	views_free(&views);
 }
 
-int view_choose(const struct arguments *arguments, struct kernel *kernel,
-		uint32_t *group)
+static int choose(const struct arguments *arguments, struct kernel *kernel, uint32_t *group)
 {
 	const char *value = argument(arguments, "group");
 	uint64_t number = 0;
@@ -542,6 +560,60 @@ struct kernel *view_connect(const struct arguments *arguments)
 	if (!kernel)
 		view_complain(arguments, NULL, 0);
 	return kernel;
+}
+
+struct kernel *view_open(const struct arguments *arguments, uint32_t *group)
+{
+	struct kernel *kernel = view_connect(arguments);
+
+	if (kernel && (*group || !choose(arguments, kernel, group)))
+		return kernel;
+	kernel_close(kernel);
+	return NULL;
+}
+
+struct kernel *view_listen(const struct arguments *arguments, const char *messages)
+{
+	struct kernel *kernel = view_connect(arguments);
+
+	if (!kernel || !kernel_join(kernel, messages))
+		return kernel;
+	view_complain(arguments, kernel, 0);
+	kernel_close(kernel);
+	return NULL;
+}
+
+int view_choose(const struct arguments *arguments, uint32_t *group)
+{
+	struct kernel *kernel = view_open(arguments, group);
+
+	if (!kernel)
+		return EXIT_ERROR;
+	kernel_close(kernel);
+	return EXIT_FINE;
+}
+
+int view_read(const struct arguments *arguments, uint32_t *group, struct group_view *view)
+{
+	struct kernel *kernel = view_open(arguments, group);
+	int result = kernel ? EXIT_FINE : EXIT_ERROR;
+
+	if (kernel && view_get(kernel, *group, view))
+		result = view_complain(arguments, kernel, *group);
+	kernel_close(kernel);
+	return result;
+}
+
+int view_ask_agent(const struct arguments *arguments, uint32_t *group, uint32_t what,
+		   void *answer, size_t size)
+{
+	char error[256];
+
+	if (view_choose(arguments, group))
+		return EXIT_ERROR;
+	if (control_ask(*group, what, CONTROL_PATIENCE_MS, answer, size, error, sizeof(error)))
+		return wrong(arguments, "%s", error);
+	return EXIT_FINE;
 }
 
 static void advise(char *advice, size_t size, struct kernel *kernel,
@@ -635,17 +707,12 @@ static bool standing_explains(const struct failure *failure, uint32_t group,
 {
 	/* With a sentence, EPERM is about the member's role. */
 	const bool role = failure->error == EPERM && *failure->sentence;
-	struct kernel *kernel;
-	bool known;
 
 	if (!group || (!role && failure->error != ENOLINK &&
 		       failure->error != EUNATCH))
 		return false;
 	/* The caller's connection has to keep its failure. */
-	kernel = kernel_open();
-	known = kernel && !view_get(kernel, group, view);
-	kernel_close(kernel);
-	if (!known)
+	if (!view_peek(group, view))
 		return false;
 	if (failure->error != ENOLINK)
 		return !standing_is_member(view_standing(view));

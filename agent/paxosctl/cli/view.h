@@ -97,6 +97,9 @@ int view_parse(struct nlmsghdr *message, struct group_view *view);
 int view_get(struct kernel *kernel, uint32_t group, struct group_view *view);
 int views_get(struct kernel *kernel, struct views *views);
 void views_free(struct views *views);
+/* The same on a connection of their own. If that fails: false, or no views. */
+bool view_peek(uint32_t group, struct group_view *view);
+struct views views_peek(void);
 
 unsigned int view_voters(const struct group_view *view);
 bool view_leader_is_down(const struct group_view *view);
@@ -134,15 +137,18 @@ void view_json_build(const struct member_view *member);
 struct maybe view_lag(const struct group_view *view,
 		      const struct member_view *member);
 
-/*
- * view_choose - find the group that --group names, or the only group
- *
- * Returns 0, or -1 after a complaint.
- */
-int view_choose(const struct arguments *arguments, struct kernel *kernel,
-		uint32_t *group);
 /* Connect to the kernel. NULL after a complaint. */
 struct kernel *view_connect(const struct arguments *arguments);
+/* The same, and if *group is 0, set it to the one that --group names, or to the only one. */
+struct kernel *view_open(const struct arguments *arguments, uint32_t *group);
+/* A connection that receives the multicast group @messages. NULL after a complaint. */
+struct kernel *view_listen(const struct arguments *arguments, const char *messages);
+/* These three begin as view_open() does, keep no connection, and return an exit status. */
+int view_choose(const struct arguments *arguments, uint32_t *group);
+int view_read(const struct arguments *arguments, uint32_t *group, struct group_view *view);
+/* Ask the group's agent: see control_ask(). */
+int view_ask_agent(const struct arguments *arguments, uint32_t *group, uint32_t what,
+		   void *answer, size_t size);
 /* Say why the kernel refused, and what to do: EXIT_ERROR or EXIT_NO_QUORUM. */
 int view_complain(const struct arguments *arguments, struct kernel *kernel,
 		  uint32_t group);

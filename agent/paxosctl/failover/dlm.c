@@ -133,18 +133,10 @@ int run_dlm(const struct arguments *arguments)
 	static struct control_dlm dlm;
 	struct control_lockspace *lockspaces;
 	char error[256], reason[VIEW_REASON_SIZE];
-	struct kernel *kernel = view_connect(arguments);
 	static struct group_view view;
-	uint32_t group;
-	int result = 0;
+	uint32_t group = 0;
+	const int result = view_read(arguments, &group, &view);
 
-	if (!kernel)
-		return EXIT_ERROR;
-	if (view_choose(arguments, kernel, &group))
-		result = EXIT_ERROR;
-	else if (view_get(kernel, group, &view))
-		result = view_complain(arguments, kernel, group);
-	kernel_close(kernel);
 	if (result)
 		return result;
 	if (control_ask_dlm(group, &dlm, &lockspaces, error, sizeof(error)))

@@ -107,15 +107,21 @@ static void hosts_list(const struct hosts *hosts, uint64_t set, char *text, size
 			at += snprintf(text + at, size - at, "%s%u (%s)", at ? ", " : "", id, names[id]);
 }
 
-static int hosts_search(const struct arguments *arguments, struct kernel *kernel, uint32_t group,
-			const char *text, uint32_t ms, uint8_t *id)
+int host_find(const struct arguments *arguments, uint32_t group, const char *text, uint32_t ms,
+	      uint8_t *id)
 {
 	static struct hosts hosts;
 	char choices[768];
-	uint64_t set, end;
+	uint64_t number, set, end;
+	int result;
 
-	if (view_get(kernel, group, &hosts.view))
-		return view_complain(arguments, kernel, group);
+	if (parse_number(text, 1, PAXOS_NL_MEMBERS_MAX, &number)) {
+		*id = number;
+		return EXIT_FINE;
+	}
+	result = view_read(arguments, &group, &hosts.view);
+	if (result)
+		return result;
 	*id = hosts.view.self;
 	if (!strcmp(text, "self"))
 		return EXIT_FINE;
@@ -135,21 +141,4 @@ static int hosts_search(const struct arguments *arguments, struct kernel *kernel
 			     choices);
 	return wrong(arguments, "group %u has no host called '%s'; give self or one of %s", group,
 		     text, choices);
-}
-
-int host_find(const struct arguments *arguments, uint32_t group, const char *text, uint32_t ms,
-	      uint8_t *id)
-{
-	struct kernel *kernel;
-	uint64_t number;
-	int result;
-
-	if (parse_number(text, 1, PAXOS_NL_MEMBERS_MAX, &number)) {
-		*id = number;
-		return EXIT_FINE;
-	}
-	kernel = view_connect(arguments);
-	result = kernel ? hosts_search(arguments, kernel, group, text, ms, id) : EXIT_ERROR;
-	kernel_close(kernel);
-	return result;
 }

@@ -189,22 +189,18 @@ static int ask_dlm(uint32_t group, struct control_dlm *dlm)
 /* Of several groups, the one that paxos-dlm runs in. 0: not exactly one. */
 static uint32_t fenced_group(void)
 {
-	struct kernel *kernel = kernel_open();
+	struct views views = views_peek();
 	unsigned int i, found = 0;
 	struct control_dlm dlm;
-	struct views views;
 	uint32_t group = 0;
 
-	if (kernel && !views_get(kernel, &views)) {
-		for (i = 0; views.n > 1 && i < views.n; i++) {
-			if (ask_dlm(views.views[i].id, &dlm))
-				continue;
-			group = views.views[i].id;
-			found++;
-		}
-		views_free(&views);
+	for (i = 0; views.n > 1 && i < views.n; i++) {
+		if (ask_dlm(views.views[i].id, &dlm))
+			continue;
+		group = views.views[i].id;
+		found++;
 	}
-	kernel_close(kernel);
+	views_free(&views);
 	return found == 1 ? group : 0;
 }
 

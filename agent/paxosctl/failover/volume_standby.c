@@ -58,16 +58,6 @@ static size_t heading_length(const struct arguments *arguments)
 	return strlen("paxosctl: : ") + strlen(arguments->command->name);
 }
 
-static uint8_t member_id(uint32_t group)
-{
-	struct kernel *kernel = kernel_open();
-	static struct group_view view;
-	const bool found = kernel && !view_get(kernel, group, &view);
-
-	kernel_close(kernel);
-	return found ? view.self : 0;
-}
-
 /* After a crash, this host finds its own lock. */
 static bool lock_names_another_host(struct opening *opening)
 {
@@ -89,6 +79,7 @@ static void stand_by(struct opening *opening, const char *said)
 {
 	const size_t skip = heading_length(opening->arguments);
 	struct presence *presence = &opening->presence;
+	static struct group_view view;
 	size_t length;
 
 	presence->report.trouble[0] = '\0';
@@ -102,7 +93,7 @@ static void stand_by(struct opening *opening, const char *said)
 		return;
 	paxos_client_set_timeout(opening->store.client, STANDBY_TTL_MS / 2);
 	if (!presence->lease)
-		presence->self = member_id(opening->store.group);
+		presence->self = view_peek(opening->store.group, &view) ? view.self : 0;
 	/* Only a volume that has had a holder and a standby is expected to have them. */
 	if (!presence->known && lock_names_another_host(opening)) {
 		presence->known = true;

@@ -94,11 +94,15 @@ uint8_t entry_role(const struct entry *entry, uint8_t id)
 	return PAXOS_NL_ROLE_NONE;
 }
 
-int log_each(struct kernel *kernel, uint32_t group, answer_fn take, void *arg)
+int log_each(struct kernel *kernel, uint32_t group, uint64_t first, uint64_t last,
+	     answer_fn take, void *arg)
 {
-	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_LOG_GET);
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_LOG_GET, group);
 
-	nla_put_u32(request, PAXOS_A_GROUP, group);
+	if (first)
+		nla_put_u64(request, PAXOS_A_FIRST, first);
+	if (last != UINT64_MAX)
+		nla_put_u64(request, PAXOS_A_LAST, last);
 	return kernel_call(kernel, request, REPLY_DUMP, take, arg);
 }
 
@@ -185,39 +189,24 @@ static int take_entry(struct nlmsghdr *message, void *arg)
 /* Print what is chosen and held, from reading->next to reading->last. */
 static int dump(struct kernel *kernel, struct reading *reading)
 {
-	struct nl_msg *request;
-	int result;
-
 	/* If a dump is interrupted, continue after what it printed. */
-	do {
-		request = kernel_request(kernel, PAXOS_CMD_LOG_GET);
-		nla_put_u32(request, PAXOS_A_GROUP, reading->group);
-		if (reading->next)
-			nla_put_u64(request, PAXOS_A_FIRST, reading->next);
-		if (reading->last != UINT64_MAX)
-			nla_put_u64(request, PAXOS_A_LAST, reading->last);
-		result = kernel_call(kernel, request, REPLY_DUMP, take_entry,
-				     reading);
-	} while (result && kernel_failure(kernel)->error == EINTR);
-	return result;
+	while (log_each(kernel, reading->group, reading->next, reading->last, take_entry, reading))
+		if (kernel_failure(kernel)->error != EINTR)
+			return -1;
+	return 0;
 }
 
 /* Print until --to is reached, or for ever. */
 static int follow(const struct arguments *arguments, struct kernel *kernel,
 		  struct reading *reading)
 {
-	struct kernel *listener = view_connect(arguments);
+	/* Join before the dump, so that nothing is missed in between. */
+	struct kernel *listener = view_listen(arguments, PAXOS_MCGRP_LOG);
 	bool lost = true;
 	int result = 0;
 
 	if (!listener)
 		return EXIT_ERROR;
-	/* Join before the dump, so that nothing is missed in between. */
-	if (kernel_join(listener, PAXOS_MCGRP_LOG)) {
-		result = view_complain(arguments, listener, 0);
-		kernel_close(listener);
-		return result;
-	}
 	for (;;) {
 		if (lost && dump(kernel, reading)) {
 			result = view_complain(arguments, kernel,
@@ -246,25 +235,20 @@ int run_log(const struct arguments *arguments)
 		.raw = argument(arguments, "raw"),
 		.values = argument(arguments, "values"),
 	};
-	int result = EXIT_ERROR;
+	int result = EXIT_FINE;
 	struct kernel *kernel;
 
 	if (argument_number(arguments, "from", 1, UINT64_MAX - 1,
 			    &reading.next) ||
 	    argument_number(arguments, "to", 1, UINT64_MAX - 1, &reading.last))
 		return EXIT_ERROR;
-	kernel = view_connect(arguments);
+	kernel = view_open(arguments, &reading.group);
 	if (!kernel)
 		return EXIT_ERROR;
-	if (!view_choose(arguments, kernel, &reading.group)) {
-		if (argument(arguments, "follow"))
-			result = follow(arguments, kernel, &reading);
-		else
-			result = dump(kernel, &reading) ?
-				 view_complain(arguments, kernel,
-					       reading.group) :
-				 EXIT_FINE;
-	}
+	if (argument(arguments, "follow"))
+		result = follow(arguments, kernel, &reading);
+	else if (dump(kernel, &reading))
+		result = view_complain(arguments, kernel, reading.group);
 	kernel_close(kernel);
 	return result;
 }
@@ -293,19 +277,13 @@ static int take_last(struct nlmsghdr *message, void *arg)
 static int find_last(struct kernel *kernel, uint32_t group, bool values,
 		     uint64_t *slot)
 {
-	struct nl_msg *request;
 	struct last last = { .values = values };
-	int result;
 
-	do {
-		request = kernel_request(kernel, PAXOS_CMD_LOG_GET);
-		nla_put_u32(request, PAXOS_A_GROUP, group);
-		nla_put_u64(request, PAXOS_A_LAST, *slot);
-		result = kernel_call(kernel, request, REPLY_DUMP, take_last,
-				     &last);
-	} while (result && kernel_failure(kernel)->error == EINTR);
+	while (log_each(kernel, group, 0, *slot, take_last, &last))
+		if (kernel_failure(kernel)->error != EINTR)
+			return -1;
 	*slot = last.slot;
-	return result;
+	return 0;
 }
 
 static int print_read(const struct arguments *arguments, struct kernel *kernel,
@@ -369,15 +347,10 @@ int run_read(const struct arguments *arguments)
 		return wrong(arguments, "give a slot or --last, not both");
 	if (argument_timeout(arguments, &timeout))
 		return EXIT_ERROR;
-	kernel = view_connect(arguments);
+	kernel = view_open(arguments, &reading.group);
 	if (!kernel)
 		return EXIT_ERROR;
-	if (view_choose(arguments, kernel, &reading.group)) {
-		kernel_close(kernel);
-		return EXIT_ERROR;
-	}
-	request = kernel_request(kernel, PAXOS_CMD_READ);
-	nla_put_u32(request, PAXOS_A_GROUP, reading.group);
+	request = kernel_request(kernel, PAXOS_CMD_READ, reading.group);
 	nla_put_u32(request, PAXOS_A_TIMEOUT, timeout);
 	if (outcome_get(kernel, request, reading.group, &outcome))
 		result = view_complain(arguments, kernel, reading.group);

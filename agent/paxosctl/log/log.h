@@ -23,8 +23,9 @@ struct entry {
 int entry_parse(struct nlmsghdr *message, struct entry *entry);
 /* If it is a configuration: the role of @id, enum paxos_nl_role. */
 uint8_t entry_role(const struct entry *entry, uint8_t id);
-/* Visit all that this host still holds of the log. Like kernel_call(). */
-int log_each(struct kernel *kernel, uint32_t group, answer_fn take, void *arg);
+/* Visit what this host still holds of the slots @first to @last. Like kernel_call(). */
+int log_each(struct kernel *kernel, uint32_t group, uint64_t first, uint64_t last,
+	     answer_fn take, void *arg);
 /* "7  Hello World" */
 void entry_print(const struct entry *entry);
 void entry_print_json(const struct entry *entry);

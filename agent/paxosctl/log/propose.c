@@ -187,9 +187,8 @@ static struct nl_msg *propose_request(struct kernel *kernel, uint32_t group,
 				      uint32_t timeout, const uint8_t *value,
 				      size_t length)
 {
-	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_PROPOSE);
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_PROPOSE, group);
 
-	nla_put_u32(request, PAXOS_A_GROUP, group);
 	nla_put_u32(request, PAXOS_A_TIMEOUT, timeout);
 	if (value)
 		nla_put(request, PAXOS_A_VALUE, length, value);
@@ -229,7 +228,7 @@ int run_propose(const struct arguments *arguments)
 {
 	struct outcome outcome;
 	struct kernel *kernel;
-	uint32_t group, timeout;
+	uint32_t group = 0, timeout;
 	const uint8_t *value;
 	size_t length;
 	int result;
@@ -239,13 +238,9 @@ int run_propose(const struct arguments *arguments)
 		return EXIT_ERROR;
 	if (store_entry_is(value, length))
 		return wrong(arguments, "a value that begins with PXKV would be an entry of the store: put something in front of it");
-	kernel = view_connect(arguments);
+	kernel = view_open(arguments, &group);
 	if (!kernel)
 		return EXIT_ERROR;
-	if (view_choose(arguments, kernel, &group)) {
-		kernel_close(kernel);
-		return EXIT_ERROR;
-	}
 	result = propose_in_time(kernel, group, timeout, value, length,
 				 &outcome) ?
 		 view_complain(arguments, kernel, group) :

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include "paxosctl/cli/change.h"
 #include "paxosctl/cli/names.h"
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
@@ -64,17 +65,14 @@ static int report(const struct arguments *arguments,
 	return view_no_quorum(view) ? EXIT_NO_QUORUM : EXIT_ERROR;
 }
 
-static int campaign(const struct arguments *arguments, struct kernel *kernel,
-		    struct kernel *listener, uint32_t timeout)
+static int campaign(const struct asking *asking, struct kernel *listener)
 {
+	const struct arguments *arguments = asking->arguments;
+	struct kernel *kernel = asking->kernel;
+	uint32_t group = asking->group, timeout = asking->timeout;
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_CAMPAIGN, group);
 	struct group_view view;
-	struct nl_msg *request;
-	uint32_t group;
 
-	if (view_choose(arguments, kernel, &group))
-		return EXIT_ERROR;
-	request = kernel_request(kernel, PAXOS_CMD_CAMPAIGN);
-	nla_put_u32(request, PAXOS_A_GROUP, group);
 	if (kernel_call(kernel, request, REPLY_ACK, NULL, NULL)) {
 		/* If this member already leads, that is fine. */
 		if (kernel_failure(kernel)->error != EALREADY)
@@ -96,27 +94,16 @@ static int campaign(const struct arguments *arguments, struct kernel *kernel,
 
 int run_campaign(const struct arguments *arguments)
 {
-	struct kernel *kernel, *listener = NULL;
-	int result = EXIT_ERROR;
-	uint32_t timeout;
+	const bool wait = argument(arguments, "wait");
+	struct asking asking = { 0 };
+	struct kernel *listener;
+	int result;
 
-	if (argument_timeout(arguments, &timeout))
+	if (change_begin(&asking, arguments))
 		return EXIT_ERROR;
-	kernel = view_connect(arguments);
-	if (!kernel)
-		return EXIT_ERROR;
-	if (argument(arguments, "wait")) {
-		listener = view_connect(arguments);
-		if (!listener ||
-		    kernel_join(listener, PAXOS_MCGRP_EVENTS)) {
-			if (listener)
-				view_complain(arguments, listener, 0);
-			goto out;
-		}
-	}
-	result = campaign(arguments, kernel, listener, timeout);
-out:
+	listener = wait ? view_listen(arguments, PAXOS_MCGRP_EVENTS) : NULL;
+	result = wait && !listener ? EXIT_ERROR : campaign(&asking, listener);
 	kernel_close(listener);
-	kernel_close(kernel);
+	kernel_close(asking.kernel);
 	return result;
 }

@@ -105,7 +105,6 @@ static int read_common(const struct arguments *arguments,
 		       struct config *config, bool *has_key)
 {
 	const char *path = argument(arguments, "config"), *value;
-	uint64_t group = config->group;
 	char error[512];
 
 	*has_key = path;
@@ -115,15 +114,8 @@ static int read_common(const struct arguments *arguments,
 	}
 	if (path && config->warning[0])
 		complain("%s", config->warning);
-	if (arguments->n_operands) {
-		value = arguments->operands[0];
-		if (!parse_number(value, 1, UINT32_MAX, &group)) {
-			wrong(arguments, "a group is a number from 1 to 4294967295, not '%s'",
-			      value);
-			return -1;
-		}
-		config->group = group;
-	}
+	if (arguments->n_operands && parse_group(arguments, arguments->operands[0], &config->group))
+		return -1;
 	if (!config->group) {
 		wrong(arguments, "give the group's number, or --config");
 		return -1;
@@ -256,13 +248,11 @@ static int take_cipher(struct nlmsghdr *message, void *arg)
 static int ask_cipher(struct kernel *kernel, const struct config *config, bool exists,
 		      struct cipher *cipher)
 {
-	struct nl_msg *request = kernel_request(kernel, exists ? PAXOS_CMD_GROUP_GET :
-								 PAXOS_CMD_STATS_GET);
+	struct nl_msg *request = exists ? kernel_request(kernel, PAXOS_CMD_GROUP_GET, config->group) :
+					  kernel_request(kernel, PAXOS_CMD_STATS_GET, 0);
 
 	*cipher = (struct cipher){ 0 };
 	memcpy(cipher->cluster, config->cluster, sizeof(cipher->cluster));
-	if (exists)
-		nla_put_u32(request, PAXOS_A_GROUP, config->group);
 	if (kernel_call(kernel, request, REPLY_ONE, take_cipher, cipher))
 		return -1;
 	if (cipher->supported || config->encryption == PAXOS_NL_ENCRYPTION_NO ||
@@ -299,10 +289,9 @@ static void put_settings(struct nl_msg *request, const struct config *config)
 static struct nl_msg *add_request(struct kernel *kernel, const struct config *config,
 				  const struct cipher *cipher)
 {
-	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_GROUP_ADD);
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_GROUP_ADD, config->group);
 	unsigned int i;
 
-	nla_put_u32(request, PAXOS_A_GROUP, config->group);
 	nla_put(request, PAXOS_A_CLUSTER, PAXOS_CLUSTER_SIZE, config->cluster);
 	put_key(request, config, cipher);
 	if (cipher->supported)
@@ -329,23 +318,27 @@ static struct nl_msg *add_request(struct kernel *kernel, const struct config *co
  */
 static struct nl_msg *start_request(struct kernel *kernel, uint32_t group)
 {
-	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_START);
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_START, group);
 
-	nla_put_u32(request, PAXOS_A_GROUP, group);
 	nla_put_u64(request, PAXOS_A_INCARNATION, clock_ms(CLOCK_REALTIME));
 	nla_put_u64(request, PAXOS_A_LSN, 0);
 	return request;
 }
 
-static int report(uint32_t group, const char *what)
+/* Say how the request ended, and close @kernel. Returns an exit status. */
+static int finish(const struct arguments *arguments, struct kernel *kernel, int result,
+		  uint32_t group, const char *done)
 {
-	if (print_json) {
+	if (result) {
+		result = view_complain(arguments, kernel, group);
+	} else if (print_json) {
 		json_put_object(NULL);
 		json_number("group", group);
-		json_put_string("done", what);
+		json_put_string("done", done);
 		json_end();
 	}
-	return EXIT_FINE;
+	kernel_close(kernel);
+	return result;
 }
 
 int run_group_add(const struct arguments *arguments)
@@ -376,20 +369,16 @@ int run_group_add(const struct arguments *arguments)
 		result = kernel_call(kernel,
 				     start_request(kernel, config.group),
 				     REPLY_ACK, NULL, NULL);
-	result = result ? view_complain(arguments, kernel, config.group) :
-			  report(config.group, start ? "started" : "added");
-	kernel_close(kernel);
-	return result;
+	return finish(arguments, kernel, result, config.group, start ? "started" : "added");
 }
 
 /* @mode: set Encryption, too, if the file has that line. Otherwise the group keeps its own. */
 static struct nl_msg *set_request(struct kernel *kernel, const struct config *config,
 				  const struct cipher *cipher, bool mode)
 {
-	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_GROUP_SET);
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_GROUP_SET, config->group);
 	unsigned int i;
 
-	nla_put_u32(request, PAXOS_A_GROUP, config->group);
 	if (cipher)
 		put_key(request, config, cipher);
 	if (cipher && cipher->supported && mode && !config->encryption_auto)
@@ -421,33 +410,23 @@ int run_group_set(const struct arguments *arguments)
 		result = kernel_call(kernel, set_request(kernel, &config, has_key ? &cipher : NULL,
 							 argument(arguments, "config")),
 				     REPLY_ACK, NULL, NULL);
-	result = result ? view_complain(arguments, kernel, config.group) :
-			  report(config.group, "changed");
-	kernel_close(kernel);
-	return result;
+	return finish(arguments, kernel, result, config.group, "changed");
 }
 
 int run_group_del(const struct arguments *arguments)
 {
-	const char *value = arguments->operands[0];
-	struct nl_msg *request;
 	struct kernel *kernel;
-	uint64_t group;
+	uint32_t group;
 	int result;
 
-	if (!parse_number(value, 1, UINT32_MAX, &group))
-		return wrong(arguments, "a group is a number from 1 to 4294967295, not '%s'",
-			     value);
+	if (parse_group(arguments, arguments->operands[0], &group))
+		return EXIT_ERROR;
 	kernel = view_connect(arguments);
 	if (!kernel)
 		return EXIT_ERROR;
-	request = kernel_request(kernel, PAXOS_CMD_GROUP_DEL);
-	nla_put_u32(request, PAXOS_A_GROUP, group);
-	result = kernel_call(kernel, request, REPLY_ACK, NULL, NULL);
-	result = result ? view_complain(arguments, kernel, group) :
-			  report(group, "deleted");
-	kernel_close(kernel);
-	return result;
+	result = kernel_call(kernel, kernel_request(kernel, PAXOS_CMD_GROUP_DEL, group), REPLY_ACK,
+			     NULL, NULL);
+	return finish(arguments, kernel, result, group, "deleted");
 }
 
 int run_group_list(const struct arguments *arguments)
@@ -499,17 +478,12 @@ int run_group_list(const struct arguments *arguments)
 
 int run_start(const struct arguments *arguments)
 {
-	struct kernel *kernel = view_connect(arguments);
-	int result = EXIT_ERROR;
-	uint32_t group;
+	uint32_t group = 0;
+	struct kernel *kernel = view_open(arguments, &group);
+	int result;
 
 	if (!kernel)
 		return EXIT_ERROR;
-	if (!view_choose(arguments, kernel, &group))
-		result = kernel_call(kernel, start_request(kernel, group),
-				     REPLY_ACK, NULL, NULL) ?
-			 view_complain(arguments, kernel, group) :
-			 report(group, "started");
-	kernel_close(kernel);
-	return result;
+	result = kernel_call(kernel, start_request(kernel, group), REPLY_ACK, NULL, NULL);
+	return finish(arguments, kernel, result, group, "started");
 }

@@ -83,20 +83,10 @@ static void print_as_json(uint32_t group,
 int run_keys(const struct arguments *arguments)
 {
 	struct control_group_keys answer;
-	char error[256];
-	struct kernel *kernel = view_connect(arguments);
-	uint32_t group;
-	int result;
+	uint32_t group = 0;
 
-	if (!kernel)
+	if (view_ask_agent(arguments, &group, CONTROL_GROUP_KEYS, &answer, sizeof(answer)))
 		return EXIT_ERROR;
-	result = view_choose(arguments, kernel, &group);
-	kernel_close(kernel);
-	if (result)
-		return EXIT_ERROR;
-	if (control_ask(group, CONTROL_GROUP_KEYS, CONTROL_PATIENCE_MS, &answer, sizeof(answer),
-			error, sizeof(error)))
-		return wrong(arguments, "%s", error);
 	if (print_json)
 		print_as_json(group, &answer);
 	else

@@ -27,9 +27,8 @@ static void put_member(struct nl_msg *message,
 
 static struct nl_msg *begin(const struct asking *asking, uint8_t cmd)
 {
-	struct nl_msg *message = kernel_request(asking->kernel, cmd);
+	struct nl_msg *message = kernel_request(asking->kernel, cmd, asking->group);
 
-	nla_put_u32(message, PAXOS_A_GROUP, asking->group);
 	nla_put_u32(message, PAXOS_A_TIMEOUT, asking->timeout);
 	return message;
 }

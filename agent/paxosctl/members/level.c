@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The builds of the members, and the feature level that all of them know. */
 #include <inttypes.h>
-#include "leader.h"
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
@@ -56,27 +55,18 @@ static void show(const struct group_view *view)
 	table_print(&table, "  ");
 }
 
-static int look(const struct asking *asking)
-{
-	struct group_view view;
-
-	if (view_get(asking->kernel, asking->group, &view))
-		return view_complain(asking->arguments, asking->kernel,
-				     asking->group);
-	if (print_json)
-		show_json(&view);
-	else
-		show(&view);
-	return EXIT_FINE;
-}
-
 int run_level(const struct arguments *arguments)
 {
-	struct asking asking = { 0 };
-	int result = EXIT_ERROR;
+	uint32_t group = 0, timeout;
+	struct group_view view;
+	int result;
 
-	if (!change_begin(&asking, arguments))
-		result = look(&asking);
-	kernel_close(asking.kernel);
+	if (argument_timeout(arguments, &timeout))
+		return EXIT_ERROR;
+	result = view_read(arguments, &group, &view);
+	if (!result && print_json)
+		show_json(&view);
+	else if (!result)
+		show(&view);
 	return result;
 }

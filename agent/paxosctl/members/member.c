@@ -308,7 +308,7 @@ static int change_role(const struct asking *asking, uint8_t id, uint8_t role,
 }
 
 static int change_one(const struct arguments *arguments, uint8_t role,
-		      const struct doing *doing)
+		      const struct doing *doing, uint32_t wait)
 {
 	struct asking asking = { 0 };
 	int result = EXIT_ERROR;
@@ -316,7 +316,7 @@ static int change_one(const struct arguments *arguments, uint8_t role,
 
 	if (!change_begin(&asking, arguments) && !read_host(&asking, &id))
 		do
-			result = change_role(&asking, id, role, doing, 0);
+			result = change_role(&asking, id, role, doing, wait);
 		while (result == OUTDATED);
 	kernel_close(asking.kernel);
 	return result;
@@ -353,41 +353,25 @@ int run_member_move(const struct arguments *arguments)
 	return result;
 }
 
-/* Say what is left to do on that member's host. */
-static void advise_removed(void)
-{
-	if (!print_json)
-		print("if its host still exists, run paxosctl leave there\n");
-}
-
 int run_member_remove(const struct arguments *arguments)
 {
-	int result = change_one(arguments, PAXOS_NL_ROLE_NONE, &removed);
+	int result = change_one(arguments, PAXOS_NL_ROLE_NONE, &removed, 0);
 
-	if (!result)
-		advise_removed();
+	if (!result && !print_json)
+		print("if its host still exists, run paxosctl leave there\n");
 	return result;
 }
 
 int run_member_demote(const struct arguments *arguments)
 {
-	return change_one(arguments, PAXOS_NL_ROLE_LEARNER, &learns);
+	return change_one(arguments, PAXOS_NL_ROLE_LEARNER, &learns, 0);
 }
 
 int run_member_promote(const struct arguments *arguments)
 {
-	struct asking asking = { 0 };
-	int result = EXIT_ERROR;
 	uint32_t wait;
-	uint8_t id;
 
-	if (!read_wait(arguments, &wait) && !change_begin(&asking, arguments) &&
-	    !read_host(&asking, &id))
-		do
-			result = change_role(&asking, id, PAXOS_NL_ROLE_VOTER, &votes, wait);
-		while (result == OUTDATED);
-	kernel_close(asking.kernel);
-	return result;
+	return read_wait(arguments, &wait) ?: change_one(arguments, PAXOS_NL_ROLE_VOTER, &votes, wait);
 }
 
 /**
@@ -433,7 +417,7 @@ static struct joining read_joining(const struct asking *asking, uint8_t id)
 	/* it may be trimmed meanwhile */
 	do {
 		joining = nothing;
-		result = log_each(asking->kernel, asking->group, take_joining,
+		result = log_each(asking->kernel, asking->group, 0, UINT64_MAX, take_joining,
 				  &joining);
 	} while (result && kernel_failure(asking->kernel)->error == EINTR);
 	return result ? nothing : joining;

@@ -40,33 +40,28 @@ static int report(const struct arguments *arguments,
 	return view->leader == to ? EXIT_FINE : EXIT_ERROR;
 }
 
-static int transfer(const struct arguments *arguments, struct kernel *kernel,
-		    struct kernel *listener, const char *host, uint32_t timeout)
+static int transfer(const struct asking *asking, struct kernel *listener, const char *host)
 {
+	const struct arguments *arguments = asking->arguments;
 	struct relay_request request = { .command = RELAY_TRANSFER };
-	struct asking asking = {
-		.arguments = arguments,
-		.kernel = kernel,
-		.timeout = timeout,
-	};
+	struct kernel *kernel = asking->kernel;
+	const uint32_t group = asking->group;
 	struct change change = { 0 };
 	struct group_view view;
-	uint32_t group;
 	uint64_t end;
 	uint8_t to;
 
-	if (view_choose(arguments, kernel, &group) || host_find(arguments, group, host, 0, &to))
+	if (host_find(arguments, group, host, 0, &to))
 		return EXIT_ERROR;
 	if (view_get(kernel, group, &view))
 		return view_complain(arguments, kernel, group);
 	if (view.leader == to)
 		return report(arguments, &view, to);
-	asking.group = group;
 	request.member = to;
-	if (leader_ask(&asking, request, &change) &&
+	if (leader_ask(asking, request, &change) &&
 	    kernel_failure(kernel)->error != EALREADY)
-		return change_refused(&asking);
-	end = now_ms() + timeout;
+		return change_refused(asking);
+	end = now_ms() + asking->timeout;
 	do {
 		/* An event only wakes this up: the state counts. */
 		kernel_listen(listener, LOOK_EVERY, NULL, NULL);
@@ -79,27 +74,18 @@ static int transfer(const struct arguments *arguments, struct kernel *kernel,
 int run_transfer(const struct arguments *arguments)
 {
 	const char *to = argument(arguments, "to");
-	struct kernel *kernel, *listener;
-	int result = EXIT_ERROR;
-	uint32_t timeout;
+	struct asking asking = { 0 };
+	struct kernel *listener;
+	int result;
 
-	if (argument_timeout(arguments, &timeout))
-		return EXIT_ERROR;
 	if (!to)
 		return wrong(arguments,
 			     "name the new leader: --to HOST");
-	kernel = view_connect(arguments);
-	if (!kernel)
+	if (change_begin(&asking, arguments))
 		return EXIT_ERROR;
-	listener = view_connect(arguments);
-	if (!listener)
-		goto out;
-	if (kernel_join(listener, PAXOS_MCGRP_EVENTS))
-		view_complain(arguments, listener, 0);
-	else
-		result = transfer(arguments, kernel, listener, to, timeout);
+	listener = view_listen(arguments, PAXOS_MCGRP_EVENTS);
+	result = listener ? transfer(&asking, listener, to) : EXIT_ERROR;
 	kernel_close(listener);
-out:
-	kernel_close(kernel);
+	kernel_close(asking.kernel);
 	return result;
 }

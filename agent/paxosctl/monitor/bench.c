@@ -62,19 +62,6 @@ static int read_plan(const struct arguments *arguments, struct plan *plan)
 	return EXIT_FINE;
 }
 
-static int read_view(const struct store *store, struct group_view *view)
-{
-	struct kernel *kernel = view_connect(store->arguments);
-	int result = EXIT_FINE;
-
-	if (!kernel)
-		return EXIT_ERROR;
-	if (view_get(kernel, store->group, view))
-		result = view_complain(store->arguments, kernel, store->group);
-	kernel_close(kernel);
-	return result;
-}
-
 /* Leave most of the group's window and memory to others. */
 static uint64_t parallel_allowed(const struct plan *plan, const struct group_view *view)
 {
@@ -132,7 +119,7 @@ static int prepare(struct store *store, struct plan *plan, struct group_view *vi
 {
 	const int result = store_call(store, &(struct paxos_request){ .op = PAXOS_OP_BARRIER }) ?:
 			   store_call(store, &(struct paxos_request){ .op = PAXOS_OP_INFO }) ?:
-			   read_view(store, view);
+			   view_read(store->arguments, &store->group, view);
 
 	if (result)
 		return result;
@@ -145,7 +132,8 @@ static int measure(struct bench *bench, struct measurement *row, struct group_vi
 {
 	const uint64_t ballot = view->ballot.value;
 	const uint8_t leader = view->leader;
-	const int result = bench_measure(bench, row) ?: read_view(&bench->store, view);
+	const int result = bench_measure(bench, row) ?:
+			   view_read(bench->store.arguments, &bench->store.group, view);
 
 	if (view->leader == leader && view->ballot.value == ballot)
 		row->leader = leader;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Shows what the agent's failure detector thinks, and why. */
 #include <string.h>
-#include "detector.h"
+#include "member/control.h"
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 
@@ -108,31 +108,16 @@ static void print_as_json(uint32_t group, const struct control_detector *answer)
 	json_end();
 }
 
-void detector_print(uint32_t group, const struct control_detector *answer)
-{
-	if (print_json)
-		print_as_json(group, answer);
-	else
-		print_text(group, answer);
-}
-
 int run_detector(const struct arguments *arguments)
 {
 	static struct control_detector answer;
-	char error[256];
-	struct kernel *kernel = view_connect(arguments);
-	uint32_t group;
+	uint32_t group = 0;
 
-	if (!kernel)
+	if (view_ask_agent(arguments, &group, CONTROL_DETECTOR, &answer, sizeof(answer)))
 		return EXIT_ERROR;
-	if (view_choose(arguments, kernel, &group)) {
-		kernel_close(kernel);
-		return EXIT_ERROR;
-	}
-	kernel_close(kernel);
-	if (control_ask(group, CONTROL_DETECTOR, CONTROL_PATIENCE_MS, &answer, sizeof(answer),
-			error, sizeof(error)))
-		return wrong(arguments, "%s", error);
-	detector_print(group, &answer);
+	if (print_json)
+		print_as_json(group, &answer);
+	else
+		print_text(group, &answer);
 	return EXIT_FINE;
 }

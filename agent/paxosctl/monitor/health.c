@@ -162,19 +162,17 @@ int run_health(const struct arguments *arguments)
 {
 	struct health health = { 0 };
 	struct kernel *kernel;
-	uint32_t group, timeout;
+	uint32_t group = 0, timeout;
 	int result;
 
 	if (argument(arguments, "bundle"))
 		return bundle_write(arguments, argument(arguments, "bundle"));
 	if (argument_timeout(arguments, &timeout))
 		return EXIT_ERROR;
-	kernel = view_connect(arguments);
+	kernel = view_open(arguments, &group);
 	if (!kernel)
 		return EXIT_ERROR;
-	if (view_choose(arguments, kernel, &group))
-		result = EXIT_ERROR;
-	else if (examine(kernel, group, timeout, &health))
+	if (examine(kernel, group, timeout, &health))
 		result = view_complain(arguments, kernel, group);
 	else
 		result = health_print(&health);

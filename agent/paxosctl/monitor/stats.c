@@ -89,9 +89,8 @@ static int take_view(struct nlmsghdr *message, void *arg)
 
 int stats_get(struct kernel *kernel, uint32_t group, struct stats_view *view)
 {
-	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_STATS_GET);
+	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_STATS_GET, group);
 
-	nla_put_u32(request, PAXOS_A_GROUP, group);
 	return kernel_call(kernel, request, REPLY_ONE, take_view, view);
 }
 
@@ -160,13 +159,9 @@ static int take_statistics(struct nlmsghdr *message, void *arg)
 static int print_group(struct kernel *kernel, struct statistics *statistics,
 		       uint32_t group)
 {
-	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_STATS_GET);
-
 	statistics->group = group;
-	if (group)
-		nla_put_u32(request, PAXOS_A_GROUP, group);
-	return kernel_call(kernel, request, REPLY_ONE, take_statistics,
-			   statistics);
+	return kernel_call(kernel, kernel_request(kernel, PAXOS_CMD_STATS_GET, group), REPLY_ONE,
+			   take_statistics, statistics);
 }
 
 static int print_all(struct kernel *kernel, struct statistics *statistics)

@@ -427,7 +427,7 @@ static void json_links(const struct member_view *member)
 	json_maybe_bool("link2_up", (struct maybe){ member->link.known, member->links_up & 2 });
 }
 
-void status_json_member(const struct group_view *view,
+static void json_member(const struct group_view *view,
 			const struct member_view *member)
 {
 	bool self = member->id == view->self;
@@ -537,7 +537,7 @@ void status_print_json(const struct group_view *view)
 	encryption_json(view);
 	json_put_array("members");
 	for (i = 0; i < view->n_members; i++)
-		status_json_member(view, &view->members[i]);
+		json_member(view, &view->members[i]);
 	json_end();
 	json_put_array("consumers");
 	for (i = 0; i < view->n_consumers; i++)
@@ -550,25 +550,18 @@ void status_print_json(const struct group_view *view)
 
 int run_member_list(const struct arguments *arguments)
 {
-	struct kernel *kernel = view_connect(arguments);
 	struct group_view view;
-	int result = EXIT_FINE;
-	uint32_t group;
-	unsigned int i;
+	uint32_t group = 0;
+	const int result = view_read(arguments, &group, &view);
 
-	if (!kernel)
-		return EXIT_ERROR;
-	if (view_choose(arguments, kernel, &group))
-		result = EXIT_ERROR;
-	else if (view_get(kernel, group, &view))
-		result = view_complain(arguments, kernel, group);
-	else if (!print_json)
+	if (result)
+		return result;
+	if (!print_json)
 		print_members(&view, "");
 	else
-		for (i = 0; i < view.n_members; i++)
-			status_json_member(&view, &view.members[i]);
-	kernel_close(kernel);
-	return result;
+		for (unsigned int i = 0; i < view.n_members; i++)
+			json_member(&view, &view.members[i]);
+	return EXIT_FINE;
 }
 
 static int print_views(const struct views *views)
@@ -607,15 +600,14 @@ int run_status(const struct arguments *arguments)
 	struct views views = { 0 };
 	struct group_view view;
 	struct kernel *kernel;
-	uint64_t group = 0;
+	uint32_t group = 0;
 	unsigned int i;
 	int result;
 
 	if (arguments->n_operands)
 		value = arguments->operands[0];
-	if (value && !parse_number(value, 1, UINT32_MAX, &group))
-		return wrong(arguments, "a group is a number from 1 to 4294967295, not '%s'",
-			     value);
+	if (value && parse_group(arguments, value, &group))
+		return EXIT_ERROR;
 	kernel = view_connect(arguments);
 	if (!kernel)
 		return EXIT_ERROR;

@@ -7,10 +7,6 @@
 void status_print(const struct group_view *view);
 void status_print_json(const struct group_view *view);
 
-/* Print a member as status -j shows it. */
-void status_json_member(const struct group_view *view,
-			const struct member_view *member);
-
 #define KERNEL_SILENT	1000	/* ms; probed four times a second */
 /*
  * check.c: two lost heartbeats can make a healthy member a suspect. Update @view until that member

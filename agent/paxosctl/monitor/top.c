@@ -7,8 +7,8 @@
 #include <unistd.h>
 #include "base/clock.h"
 #include "paxosctl/cli/subcommands.h"
+#include "stats.h"
 #include "status.h"
-#include "top.h"
 
 #define INTERVAL_MS	1000
 #define INTERVAL_MIN_MS	100
@@ -19,6 +19,13 @@ const struct option_spec top_options[] = {
 	{ "interval", 'i', "TIME", "time between samples: 100ms or more (1s)" },
 	{ "count", 'n', "N", "print N samples as text, then exit" },
 	OPTION_END
+};
+
+/* A group at a moment. @at: monotonic time in ns */
+struct top_sample {
+	uint64_t at;
+	struct group_view view;
+	struct stats_view stats;
 };
 
 static int look(struct kernel *kernel, uint32_t group,
@@ -162,8 +169,9 @@ static void print_look_json(const struct top_sample *first,
 	json_end();
 }
 
-void top_print(const struct top_sample *first, const struct top_sample *before,
-	       const struct top_sample *now)
+/* What a screen shows: the status, the rates since @before, and the latencies since @first. */
+static void top_print(const struct top_sample *first, const struct top_sample *before,
+		      const struct top_sample *now)
 {
 	if (print_json) {
 		print_look_json(first, before, now);
@@ -299,13 +307,9 @@ int run_top(const struct arguments *arguments)
 		   isatty(STDOUT_FILENO);
 	if (!top.count)
 		top.count = 1;
-	top.kernel = view_connect(arguments);
+	top.kernel = view_open(arguments, &top.group);
 	if (!top.kernel)
 		return EXIT_ERROR;
-	if (view_choose(arguments, top.kernel, &top.group)) {
-		kernel_close(top.kernel);
-		return EXIT_ERROR;
-	}
 	result = look(top.kernel, top.group, &top.first);
 	top.now = top.first;
 	if (!result)

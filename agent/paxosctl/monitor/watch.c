@@ -224,12 +224,10 @@ int run_watch(const struct arguments *arguments)
 
 	if (argument_number(arguments, "group", 1, UINT32_MAX, &group))
 		return EXIT_ERROR;
-	kernel = view_connect(arguments);
+	kernel = view_listen(arguments, PAXOS_MCGRP_EVENTS);
 	if (!kernel)
 		return EXIT_ERROR;
-	if (kernel_join(kernel, PAXOS_MCGRP_EVENTS) ||
-	    (argument(arguments, "log") &&
-	     kernel_join(kernel, PAXOS_MCGRP_LOG))) {
+	if (argument(arguments, "log") && kernel_join(kernel, PAXOS_MCGRP_LOG)) {
 		view_complain(arguments, kernel, 0);
 		kernel_close(kernel);
 		return EXIT_ERROR;

@@ -11,19 +11,11 @@
 int store_open_group(const struct arguments *arguments, uint32_t group,
 		     struct store *store)
 {
-	struct kernel *kernel;
-	int result;
-
 	*store = (struct store){ .arguments = arguments, .group = group };
 	if (argument_timeout(arguments, &store->timeout))
 		return -1;
 	kernel_may_borrow(store->timeout ?: PAXOS_TIMEOUT);
-	kernel = view_connect(arguments);
-	if (!kernel)
-		return -1;
-	result = group ? 0 : view_choose(arguments, kernel, &store->group);
-	kernel_close(kernel);
-	if (result)
+	if (view_choose(arguments, &store->group))
 		return -1;
 	store->client = paxos_client_open(store->group);
 	if (!store->client) {
