@@ -1,10 +1,31 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 #include "group_state.h"
 
 /* A host with the same id and address asks every 2 s at least. */
 #define TWIN_MS	10000
+
+static void take_numbers(const struct nlattr *const attrs[], unsigned int max, bool has[],
+			 uint64_t numbers[])
+{
+	for (unsigned int type = 0; type <= max; type++) {
+		const size_t size = attrs[type] ? attrs[type]->nla_len - NLA_HDRLEN : 0;
+
+		has[type] = size == 8 || size == 4 || size == 1;
+		numbers[type] = size == 8 ? mnl_attr_get_u64(attrs[type]) :
+				size == 4 ? mnl_attr_get_u32(attrs[type]) :
+				size == 1 ? mnl_attr_get_u8(attrs[type]) : 0;
+	}
+}
+
+/* @text must be all zeroes. */
+static void take_text(char *text, size_t size, const struct nlattr *attr)
+{
+	if (attr)
+		strncpy(text, mnl_attr_get_str(attr), MIN(size - 1, mnl_attr_get_payload_len(attr)));
+}
 
 static int take_interface(const struct nlattr *attr)
 {
@@ -18,10 +39,10 @@ static void take_links(struct group_member *member, const struct nlattr *attr[])
 		take_interface(attr[PAXOS_A_MEMBER_INTERFACE]);
 	member->interfaces[LINK_SECOND] =
 		take_interface(attr[PAXOS_A_MEMBER_SECOND_INTERFACE]);
-	member->link = netlink_u8(attr[PAXOS_A_MEMBER_LINK]) == 2 ? LINK_SECOND :
+	member->link = member->numbers[PAXOS_A_MEMBER_LINK] == 2 ? LINK_SECOND :
 								    LINK_FIRST;
-	member->links_up = netlink_u8(attr[PAXOS_A_MEMBER_LINKS_UP]);
-	member->links_barred = netlink_u8(attr[PAXOS_A_MEMBER_LINKS_BARRED]);
+	member->links_up = member->numbers[PAXOS_A_MEMBER_LINKS_UP];
+	member->links_barred = member->numbers[PAXOS_A_MEMBER_LINKS_BARRED];
 	attr[PAXOS_A_MEMBER_ADDRESS] = attr[PAXOS_A_MEMBER_SECOND_ADDRESS];
 	attr[PAXOS_A_MEMBER_PORT] = attr[PAXOS_A_MEMBER_SECOND_PORT];
 	attr[PAXOS_A_MEMBER_SCOPE] = NULL;
@@ -41,33 +62,34 @@ static void take_member(struct group_state *state, const struct nlattr *nest)
 		return;
 	member = &state->members[state->n_members++];
 	*member = (struct group_member){ .id = id };
-	member->role = netlink_u8(attr[PAXOS_A_MEMBER_ROLE]);
-	member->commit = netlink_u64(attr[PAXOS_A_MEMBER_COMMIT]);
+	take_numbers(attr, PAXOS_A_MEMBER_MAX, member->has, member->numbers);
+	take_text(member->build, sizeof(member->build), attr[PAXOS_A_MEMBER_BUILD]);
+	member->role = member->numbers[PAXOS_A_MEMBER_ROLE];
+	member->commit = member->numbers[PAXOS_A_MEMBER_COMMIT];
 	member->agent_heard = attr[PAXOS_A_MEMBER_AGENT_HEARD] ?
-			      netlink_u32(attr[PAXOS_A_MEMBER_AGENT_HEARD]) : UINT32_MAX;
-	member->rtt = netlink_u32(attr[PAXOS_A_MEMBER_RTT]);
-	member->generation = netlink_u32(attr[PAXOS_A_MEMBER_GENERATION]);
-	member->durable = netlink_u64(attr[PAXOS_A_MEMBER_DURABLE]);
+			      member->numbers[PAXOS_A_MEMBER_AGENT_HEARD] : UINT32_MAX;
+	member->rtt = member->numbers[PAXOS_A_MEMBER_RTT];
+	member->generation = member->numbers[PAXOS_A_MEMBER_GENERATION];
+	member->durable = member->numbers[PAXOS_A_MEMBER_DURABLE];
 	netlink_address(&member->address, attr);
-	member->up = netlink_u8(attr[PAXOS_A_MEMBER_UP]);
-	member->instance = netlink_u64(attr[PAXOS_A_MEMBER_INSTANCE]);
+	member->up = member->numbers[PAXOS_A_MEMBER_UP];
+	member->instance = member->numbers[PAXOS_A_MEMBER_INSTANCE];
 	take_links(member, attr);
 	if (member->role == PAXOS_NL_ROLE_VOTER)
 		state->voters |= 1ULL << (id - 1);
-	if (netlink_u64(attr[PAXOS_A_MEMBER_DIFFERS]))
+	if (member->numbers[PAXOS_A_MEMBER_DIFFERS])
 		state->differ |= 1ULL << (id - 1);
-	if (netlink_u64(attr[PAXOS_A_MEMBER_LACKS]) == PAXOS_NL_DOUBLE)
+	if (member->numbers[PAXOS_A_MEMBER_LACKS] == PAXOS_NL_DOUBLE)
 		state->doubles |= 1ULL << (id - 1);
 	else if (attr[PAXOS_A_MEMBER_LACKS])
 		state->lacks |= 1ULL << (id - 1);
-	if (netlink_u64(attr[PAXOS_A_MEMBER_SAME]) > state->agreed)
-		state->agreed = netlink_u64(attr[PAXOS_A_MEMBER_SAME]);
+	if (member->numbers[PAXOS_A_MEMBER_SAME] > state->agreed)
+		state->agreed = member->numbers[PAXOS_A_MEMBER_SAME];
 	if (attr[PAXOS_A_MEMBER_HEARD])
-		state->heard[id] = netlink_u32(attr[PAXOS_A_MEMBER_HEARD]);
+		state->heard[id] = member->numbers[PAXOS_A_MEMBER_HEARD];
 	if (id == state->self && attr[PAXOS_A_MEMBER_BUILD]) {
-		state->levels = netlink_u8(attr[PAXOS_A_MEMBER_LEVEL]) + 1;
-		strncpy(state->build, mnl_attr_get_str(attr[PAXOS_A_MEMBER_BUILD]),
-			sizeof(state->build) - 1);
+		state->levels = member->numbers[PAXOS_A_MEMBER_LEVEL] + 1;
+		memcpy(state->build, member->build, sizeof(state->build));
 	}
 }
 
@@ -75,13 +97,16 @@ static void take_member(struct group_state *state, const struct nlattr *nest)
 static void take_consumer(struct group_state *state, const struct nlattr *nest)
 {
 	const struct nlattr *attr[PAXOS_A_CONSUMER_MAX + 1];
-	uint64_t applied;
+	struct group_consumer *consumer;
 
+	if (state->n_consumers == PAXOS_NL_CONSUMERS_MAX)
+		return;
 	netlink_parse_nested(nest, attr, PAXOS_A_CONSUMER_MAX);
-	applied = netlink_u64(attr[PAXOS_A_CONSUMER_APPLIED]);
-	state->n_consumers++;
-	if (applied < state->applied)
-		state->applied = applied;
+	consumer = &state->consumers[state->n_consumers++];
+	*consumer = (struct group_consumer){ 0 };
+	take_numbers(attr, PAXOS_A_CONSUMER_MAX, consumer->has, consumer->numbers);
+	take_text(consumer->name, sizeof(consumer->name), attr[PAXOS_A_CONSUMER_NAME]);
+	state->applied = MIN(state->applied, consumer->numbers[PAXOS_A_CONSUMER_APPLIED]);
 }
 
 static void take_settings(struct group_state *state, const struct nlattr *const attrs[])
@@ -90,12 +115,13 @@ static void take_settings(struct group_state *state, const struct nlattr *const 
 
 	if (cluster && mnl_attr_get_payload_len(cluster) == sizeof(state->cluster))
 		memcpy(state->cluster, mnl_attr_get_payload(cluster), sizeof(state->cluster));
-	state->self = netlink_u8(attrs[PAXOS_A_SELF]);
-	state->durability = netlink_u8(attrs[PAXOS_A_DURABILITY]);
-	state->window = netlink_u32(attrs[PAXOS_A_WINDOW]);
-	state->log_size = netlink_u32(attrs[PAXOS_A_LOG_SIZE]);
+	state->id = state->numbers[PAXOS_A_GROUP];
+	state->self = state->numbers[PAXOS_A_SELF];
+	state->durability = state->numbers[PAXOS_A_DURABILITY];
+	state->window = state->numbers[PAXOS_A_WINDOW];
+	state->log_size = state->numbers[PAXOS_A_LOG_SIZE];
 	state->knows_encryption = attrs[PAXOS_A_ENCRYPTION];
-	state->encryption = netlink_u8(attrs[PAXOS_A_ENCRYPTION]);
+	state->encryption = state->numbers[PAXOS_A_ENCRYPTION];
 }
 
 static int take_state(void *context, const struct nlmsghdr *message,
@@ -104,10 +130,11 @@ static int take_state(void *context, const struct nlmsghdr *message,
 	struct group_state *state = context;
 	const struct nlattr *attr;
 
+	take_numbers(attrs, PAXOS_A_MAX, state->has, state->numbers);
 	take_settings(state, attrs);
 	memset(state->heard, 0xff, sizeof(state->heard));
-	state->commit = netlink_u64(attrs[PAXOS_A_COMMIT]);
-	state->highest = netlink_u64(attrs[PAXOS_A_SLOT]);
+	state->commit = state->numbers[PAXOS_A_COMMIT];
+	state->highest = state->numbers[PAXOS_A_SLOT];
 	state->applied = state->commit;
 	netlink_for_each(attr, message) {
 		if (netlink_type(attr) == PAXOS_A_MEMBER)
@@ -115,43 +142,41 @@ static int take_state(void *context, const struct nlmsghdr *message,
 		if (netlink_type(attr) == PAXOS_A_CONSUMER)
 			take_consumer(state, attr);
 	}
-	state->instance = netlink_u64(attrs[PAXOS_A_INSTANCE]);
-	state->incarnation = netlink_u64(attrs[PAXOS_A_INCARNATION]);
-	state->lsn = netlink_u64(attrs[PAXOS_A_LSN]);
-	state->durable = netlink_u64(attrs[PAXOS_A_DURABLE]);
-	state->epoch = netlink_u32(attrs[PAXOS_A_EPOCH]);
-	state->probing = netlink_u64(attrs[PAXOS_A_PROBING]);
-	state->epoch_heard = netlink_u32(attrs[PAXOS_A_EPOCH_HEARD]);
-	state->level = netlink_u8(attrs[PAXOS_A_LEVEL]);
-	state->state = netlink_u8(attrs[PAXOS_A_STATE]);
-	state->phase = netlink_u8(attrs[PAXOS_A_PHASE]);
-	state->wait = netlink_u8(attrs[PAXOS_A_WAIT]);
+	state->instance = state->numbers[PAXOS_A_INSTANCE];
+	state->incarnation = state->numbers[PAXOS_A_INCARNATION];
+	state->lsn = state->numbers[PAXOS_A_LSN];
+	state->durable = state->numbers[PAXOS_A_DURABLE];
+	state->epoch = state->numbers[PAXOS_A_EPOCH];
+	state->probing = state->numbers[PAXOS_A_PROBING];
+	state->epoch_heard = state->numbers[PAXOS_A_EPOCH_HEARD];
+	state->level = state->numbers[PAXOS_A_LEVEL];
+	state->state = state->numbers[PAXOS_A_STATE];
+	state->phase = state->numbers[PAXOS_A_PHASE];
+	state->wait = state->numbers[PAXOS_A_WAIT];
 	state->behind = attrs[PAXOS_A_BEHIND] || state->wait == PAXOS_NL_WAIT_BEHIND;
-	state->untold = netlink_u64(attrs[PAXOS_A_UNTOLD]);
-	state->leader = netlink_u8(attrs[PAXOS_A_LEADER]);
-	state->q1 = netlink_u8(attrs[PAXOS_A_Q1]);
-	state->q2 = netlink_u8(attrs[PAXOS_A_Q2]);
-	state->stalled = netlink_u32(attrs[PAXOS_A_STALLED]);
-	state->ballot = netlink_u64(attrs[PAXOS_A_BALLOT]);
-	state->promised = netlink_u64(attrs[PAXOS_A_PROMISED]);
-	state->first = netlink_u64(attrs[PAXOS_A_FIRST]);
-	state->checksum = netlink_u64(attrs[PAXOS_A_CHECKSUM]);
-	state->mark = netlink_u64(attrs[PAXOS_A_MARK]);
-	state->diverged = netlink_u64(attrs[PAXOS_A_DIVERGED]);
-	state->unready = netlink_u64(attrs[PAXOS_A_UNREADY]);
-	state->agent = netlink_u32(attrs[PAXOS_A_AGENT]);
-	state->up = netlink_u8(attrs[PAXOS_A_UP]);
-	state->removed = netlink_u8(attrs[PAXOS_A_REMOVED]);
-	if (attrs[PAXOS_A_MISSING])
-		strncpy(state->missing, mnl_attr_get_str(attrs[PAXOS_A_MISSING]),
-			sizeof(state->missing) - 1);
-	state->halted = netlink_u8(attrs[PAXOS_A_HALTED]);
-	state->forgot = netlink_u64(attrs[PAXOS_A_FORGOT]);
-	state->generation = netlink_u32(attrs[PAXOS_A_GENERATION]);
+	state->untold = state->numbers[PAXOS_A_UNTOLD];
+	state->leader = state->numbers[PAXOS_A_LEADER];
+	state->q1 = state->numbers[PAXOS_A_Q1];
+	state->q2 = state->numbers[PAXOS_A_Q2];
+	state->stalled = state->numbers[PAXOS_A_STALLED];
+	state->ballot = state->numbers[PAXOS_A_BALLOT];
+	state->promised = state->numbers[PAXOS_A_PROMISED];
+	state->first = state->numbers[PAXOS_A_FIRST];
+	state->checksum = state->numbers[PAXOS_A_CHECKSUM];
+	state->mark = state->numbers[PAXOS_A_MARK];
+	state->diverged = state->numbers[PAXOS_A_DIVERGED];
+	state->unready = state->numbers[PAXOS_A_UNREADY];
+	state->agent = state->numbers[PAXOS_A_AGENT];
+	state->up = state->numbers[PAXOS_A_UP];
+	state->removed = state->numbers[PAXOS_A_REMOVED];
+	take_text(state->missing, sizeof(state->missing), attrs[PAXOS_A_MISSING]);
+	state->halted = state->numbers[PAXOS_A_HALTED];
+	state->forgot = state->numbers[PAXOS_A_FORGOT];
+	state->generation = state->numbers[PAXOS_A_GENERATION];
 	state->superseded = state->state == PAXOS_NL_STATE_STOPPED &&
 			    state->wait == PAXOS_NL_WAIT_MEMBER;
 	state->twin = attrs[PAXOS_A_TWIN] &&
-		      netlink_u32(attrs[PAXOS_A_TWIN]) < TWIN_MS;
+		      state->numbers[PAXOS_A_TWIN] < TWIN_MS;
 	return 0;
 }
 

@@ -2,7 +2,11 @@
 #ifndef _PAXOS_MEMBER_GROUP_STATE_H
 #define _PAXOS_MEMBER_GROUP_STATE_H
 
-/* The daemons' decoder of the answer to PAXOS_CMD_GROUP_GET. */
+/*
+ * The answer to PAXOS_CMD_GROUP_GET. What programs act on has a field. For display, each
+ * struct also has all its integer attributes by type: @has says which of them the kernel
+ * has reported, and @numbers is 0 for the others.
+ */
 
 #include "member/netlink.h"
 
@@ -25,6 +29,7 @@ enum link {
  * @second: its address on the second link; family 0: there is no such link
  * @link: the one in use
  * @links_up, @links_barred: as PAXOS_A_MEMBER_LINKS_UP and _BARRED
+ * @build: "" if it is not known
  */
 struct group_member {
 	uint8_t id;
@@ -42,6 +47,16 @@ struct group_member {
 	enum link link;
 	uint8_t links_up;
 	uint8_t links_barred;
+	char build[PAXOS_NL_BUILD_MAX + 1];
+	bool has[PAXOS_A_MEMBER_MAX + 1];
+	uint64_t numbers[PAXOS_A_MEMBER_MAX + 1];
+};
+
+/* A kernel subsystem that applies what the group chooses. */
+struct group_consumer {
+	char name[PAXOS_NL_NAME_MAX + 1];
+	bool has[PAXOS_A_CONSUMER_MAX + 1];
+	uint64_t numbers[PAXOS_A_CONSUMER_MAX + 1];
 };
 
 /**
@@ -79,11 +94,12 @@ struct group_member {
  * @agreed: the highest slot at which another member had the same checksum
  * @heard: ms since each member's kernel was heard, UINT32_MAX: never
  * @n_consumers: kernel subsystems that have the group open
- * @members: only the first @n_members are set; it must be the last field
+ * @members, @consumers: only the first @n_members and @n_consumers are set; they must be last
  *
  * ATTACH fills in only @instance, @state, @durable and @lsn.
  */
 struct group_state {
+	uint32_t id;
 	uint8_t cluster[PAXOS_CLUSTER_SIZE];
 	uint8_t self;
 	uint8_t durability;
@@ -135,10 +151,22 @@ struct group_state {
 	char build[PAXOS_NL_BUILD_MAX + 1];
 	uint64_t agreed;
 	uint32_t heard[PAXOS_NL_MEMBERS_MAX + 1];
+	bool has[PAXOS_A_MAX + 1];
+	uint64_t numbers[PAXOS_A_MAX + 1];
 	unsigned int n_consumers;
 	unsigned int n_members;
 	struct group_member members[PAXOS_NL_MEMBERS_MAX];
+	struct group_consumer consumers[PAXOS_NL_CONSUMERS_MAX];
 };
+
+/* Member @id, or NULL. */
+static inline const struct group_member *members_find(const struct group_state *state, uint8_t id)
+{
+	for (unsigned int i = 0; i < state->n_members; i++)
+		if (state->members[i].id == id)
+			return &state->members[i];
+	return NULL;
+}
 
 void group_decode(struct group_state *state, const struct nlmsghdr *message);
 /* Send the request that was begun, and decode its answer. Returns as netlink_ask(). */

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <stddef.h>
-#include <linux/paxos.h>
 #include "standing.h"
 
-enum standing standing_of(const struct standing_facts *facts)
+enum standing standing_of(const struct group_state *state)
 {
-	if (facts->unconfigured)
+	if (!state->epoch)
 		return STANDING_JOINING;
-	if (facts->listed && facts->wait != PAXOS_NL_WAIT_MEMBER)
-		return facts->wait == PAXOS_NL_WAIT_WITNESS ?
+	if (members_find(state, state->self) && state->wait != PAXOS_NL_WAIT_MEMBER)
+		return state->wait == PAXOS_NL_WAIT_WITNESS ?
 		       STANDING_STARTING : STANDING_MEMBER;
 	/* A new host replays the configurations from before it was added. */
-	return facts->removed ? STANDING_REMOVED : STANDING_JOINING;
+	return state->removed ? STANDING_REMOVED : STANDING_JOINING;
 }
 
 const char *standing_name(enum standing standing)
@@ -48,20 +46,27 @@ const char *standing_wait_name(unsigned int wait)
 	return wait < sizeof(names) / sizeof(*names) ? names[wait] : NULL;
 }
 
-unsigned int standing_needed(const struct standing_facts *facts)
+unsigned int standing_needed(const struct group_state *state)
 {
 	/* Witnesses must be a Prepare quorum, even under a leader. */
-	return facts->leader && facts->wait != PAXOS_NL_WAIT_WITNESS ?
-	       facts->q2 : facts->q1;
+	return state->leader && state->wait != PAXOS_NL_WAIT_WITNESS ?
+	       state->q2 : state->q1;
 }
 
-bool standing_no_quorum(const struct standing_facts *facts)
+bool standing_leader_is_down(const struct group_state *state)
 {
-	const bool too_few = facts->up < standing_needed(facts);
+	const struct group_member *leader = members_find(state, state->leader);
 
-	if (!standing_is_member(standing_of(facts)))
+	return leader && leader->id != state->self && !leader->up;
+}
+
+bool standing_no_quorum(const struct group_state *state)
+{
+	const bool too_few = state->up < standing_needed(state);
+
+	if (!standing_is_member(standing_of(state)))
 		return false;
-	switch (facts->wait) {
+	switch (state->wait) {
 	case PAXOS_NL_WAIT_QUORUM:
 		return true;
 	case PAXOS_NL_WAIT_WITNESS:
@@ -70,7 +75,7 @@ bool standing_no_quorum(const struct standing_facts *facts)
 		return too_few;
 	case PAXOS_NL_WAIT_NONE:
 		/* A follower needs to hear only its leader. */
-		return too_few && facts->agent && facts->leader_down;
+		return too_few && state->agent && standing_leader_is_down(state);
 	}
 	return false;
 }

@@ -7,8 +7,7 @@
  * both decide that here, so they cannot disagree.
  */
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "member/group_state.h"
 
 enum standing {
 	STANDING_MEMBER,
@@ -18,39 +17,17 @@ enum standing {
 	STANDINGS
 };
 
-/**
- * struct standing_facts - from the answer to PAXOS_CMD_GROUP_GET
- * @wait: enum paxos_nl_wait
- * @up: voters that are heard
- * @q1, @q2: the quorums
- * @unconfigured: the epoch is 0
- * @listed: this host is among the members
- * @removed: its value
- * @agent: one is attached
- * @leader: one is known
- * @leader_down: it is another member, and not heard
- */
-struct standing_facts {
-	uint8_t wait;
-	uint8_t up;
-	uint8_t q1, q2;
-	bool unconfigured;
-	bool listed;
-	bool removed;
-	bool agent;
-	bool leader;
-	bool leader_down;
-};
-
-enum standing standing_of(const struct standing_facts *facts);
+enum standing standing_of(const struct group_state *state);
 /* For JSON and the metrics. */
 const char *standing_name(enum standing standing);
 /* Likewise, of an enum paxos_nl_wait; NULL if this version does not know it. */
 const char *standing_wait_name(unsigned int wait);
 /* How many voters this host's next step needs. */
-unsigned int standing_needed(const struct standing_facts *facts);
+unsigned int standing_needed(const struct group_state *state);
+/* The leader is another member, and is not heard. */
+bool standing_leader_is_down(const struct group_state *state);
 /* It waits because too few are heard. A host that is no member counts nobody. */
-bool standing_no_quorum(const struct standing_facts *facts);
+bool standing_no_quorum(const struct group_state *state);
 
 static inline bool standing_is_member(enum standing standing)
 {

@@ -24,7 +24,7 @@ static void offer_groups(const char *start)
 	char id[16];
 
 	for (unsigned int i = 0; i < views.n; i++) {
-		snprintf(id, sizeof(id), "%u", views.views[i].id);
+		snprintf(id, sizeof(id), "%u", views.views[i].state.id);
 		offer(id, strlen(id), start);
 	}
 	views_free(&views);
@@ -53,10 +53,10 @@ static void offer_hosts(const char *start)
 	char id[16];
 
 	for (i = 0; i < views.n; i++) {
-		hosts.view = views.views[i];
+		hosts.state = views.views[i].state;
 		hosts_read_names(&hosts);
-		for (j = 0; j < hosts.view.n_members; j++) {
-			snprintf(id, sizeof(id), "%u", hosts.view.members[j].id);
+		for (j = 0; j < hosts.state.n_members; j++) {
+			snprintf(id, sizeof(id), "%u", hosts.state.members[j].id);
 			offer(id, strlen(id), start);
 		}
 		for (j = 0; j < hosts.n_names; j++)
@@ -97,8 +97,8 @@ static void offer_keys(const char *start)
 	struct views views = views_peek();
 
 	for (unsigned int i = 0; i < views.n; i++)
-		if (fence_holds_store(&views.views[i]))
-			offer_keys_of(views.views[i].id, start);
+		if (fence_holds_store(&views.views[i].state))
+			offer_keys_of(views.views[i].state.id, start);
 	views_free(&views);
 }
 

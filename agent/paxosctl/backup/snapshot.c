@@ -65,20 +65,20 @@ static int open_taken(const struct arguments *arguments, uint32_t group,
 {
 	static struct control_snapshot answer;
 	char error[sizeof(answer.directory) + 256];
-	struct group_view view;
+	struct group_state state;
 	int fd;
 
 	if (control_take_snapshot(group, wait, &answer, error, sizeof(error))) {
 		wrong(arguments, "%s", error);
 		return -1;
 	}
-	if (answer.lost && (!view_peek(group, &view) || view.missing[0])) {
+	if (answer.lost && (!view_peek(group, &state) || state.missing[0])) {
 		wrong(arguments, "the state directory is gone, and a subsystem is not loaded: --rescue saves the others");
 		return -1;
 	}
 	if (answer.lost) {
 		complain("the state directory is gone: saving what this host's kernel holds");
-		*rescue = view_voters(&view) == 1 && view.leader == view.self;
+		*rescue = view_voters(&state) == 1 && state.leader == state.self;
 		*mark = SNAPSHOT_RESCUED;
 		return open_rescued(arguments, group, slot);
 	}

@@ -28,12 +28,12 @@ void snapshot_barrier(struct kernel *kernel, uint32_t group, uint32_t timeout,
 		      uint32_t catch_up, struct outcome *outcome)
 {
 	const uint64_t since = now_ms();
-	struct group_view view;
+	struct group_state state;
 	bool follows;
 
 	while (!barrier_try(kernel, group, timeout, outcome)) {
-		follows = !outcome->no_quorum && !view_get(kernel, group, &view) &&
-			  view.leader && view.leader != view.self;
+		follows = !outcome->no_quorum && !view_get(kernel, group, &state) &&
+			  state.leader && state.leader != state.self;
 		if (now_ms() - since + PAUSE_MS >= (follows ? MAX(catch_up, timeout) : timeout))
 			return;
 		poll(NULL, 0, PAUSE_MS);

@@ -27,11 +27,11 @@ int change_begin(struct asking *asking, const struct arguments *arguments)
 void change_settle(const struct asking *asking, uint64_t epoch)
 {
 	uint64_t end = now_ms() + asking->timeout;
-	struct group_view view;
+	struct group_state state;
 
 	while (now_ms() < end) {
-		if (view_get(asking->kernel, asking->group, &view) ||
-		    (view.epoch.value >= epoch && view.leader))
+		if (view_get(asking->kernel, asking->group, &state) ||
+		    (state.epoch >= epoch && state.leader))
 			return;
 		change_nap();
 	}
@@ -47,10 +47,10 @@ void change_json(const struct change *change)
 
 static bool lacks_quorum(const struct asking *asking)
 {
-	struct group_view view;
+	struct group_state state;
 
-	return !view_get(asking->kernel, asking->group, &view) &&
-	       view_no_quorum(&view);
+	return !view_get(asking->kernel, asking->group, &state) &&
+	       standing_no_quorum(&state);
 }
 
 int change_refused(const struct asking *asking)

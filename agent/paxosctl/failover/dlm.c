@@ -133,15 +133,15 @@ int run_dlm(const struct arguments *arguments)
 	static struct control_dlm dlm;
 	struct control_lockspace *lockspaces;
 	char error[256], reason[VIEW_REASON_SIZE];
-	static struct group_view view;
+	static struct group_state state;
 	uint32_t group = 0;
-	const int result = view_read(arguments, &group, &view);
+	const int result = view_read(arguments, &group, &state);
 
 	if (result)
 		return result;
 	if (control_ask_dlm(group, &dlm, &lockspaces, error, sizeof(error)))
 		return wrong(arguments, "%s", error);
-	dlm_print(group, view_reason(&view, reason), &dlm, lockspaces);
+	dlm_print(group, view_reason(&state, reason), &dlm, lockspaces);
 	free(lockspaces);
-	return view_no_quorum(&view) ? EXIT_NO_QUORUM : EXIT_FINE;
+	return standing_no_quorum(&state) ? EXIT_NO_QUORUM : EXIT_FINE;
 }

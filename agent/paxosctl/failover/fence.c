@@ -277,12 +277,12 @@ int fence_find_hosts(struct store *store, struct fence_view *view)
 	return store_complain(store, store->result->error, store->result->text);
 }
 
-bool fence_holds_store(const struct group_view *view)
+bool fence_holds_store(const struct group_state *state)
 {
 	unsigned int i;
 
-	for (i = 0; i < view->n_consumers; i++)
-		if (!strcmp(view->consumers[i].name, "kv"))
+	for (i = 0; i < state->n_consumers; i++)
+		if (!strcmp(state->consumers[i].name, "kv"))
 			return true;
 	return false;
 }
@@ -307,12 +307,12 @@ bool fence_is_armed(struct store *store, uint8_t id, struct fence_host *host)
 /* A broken store must not prevent the removal that repairs the group. */
 int fence_check_removal(const struct asking *asking, uint8_t id)
 {
-	static struct group_view view;
+	static struct group_state state;
 	struct fence_host host;
 	struct store store;
 	bool armed;
 
-	if (view_get(asking->kernel, asking->group, &view) || !fence_holds_store(&view))
+	if (view_get(asking->kernel, asking->group, &state) || !fence_holds_store(&state))
 		return EXIT_FINE;
 	if (store_open(asking->arguments, &store))
 		return EXIT_ERROR;

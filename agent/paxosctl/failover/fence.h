@@ -54,7 +54,7 @@ int fence_find_hosts(struct store *store, struct fence_view *view);
 /* Print a line if the cluster is inert, unless the output is JSON. */
 void fence_print_inert(const struct inert *inert);
 /* Check this first: any request would make this host hold the store. */
-bool fence_holds_store(const struct group_view *view);
+bool fence_holds_store(const struct group_state *state);
 /* Is member @id armed, according to the local replica? If so, @host describes it. */
 bool fence_is_armed(struct store *store, uint8_t id, struct fence_host *host);
 /* EXIT_FINE, or EXIT_ERROR after a complaint that member @id is armed. */

@@ -44,9 +44,9 @@ void hosts_read_names(struct hosts *hosts)
 
 	hosts->n_names = 0;
 	gethostname(own, sizeof(own));
-	hosts_add(hosts, hosts->view.self, own);
+	hosts_add(hosts, hosts->state.self, own);
 	/* Asking would open a store that is not in use. */
-	client = fence_holds_store(&hosts->view) ? paxos_client_open(hosts->view.id) : NULL;
+	client = fence_holds_store(&hosts->state) ? paxos_client_open(hosts->state.id) : NULL;
 	if (!client)
 		return;
 	hosts_add_fenced(hosts, client, FENCE_HOST_KEYS);
@@ -70,22 +70,21 @@ static uint64_t hosts_called(const struct hosts *hosts, const char *text)
 	return set;
 }
 
-static uint64_t hosts_at(const struct group_view *view, const char *text)
+static uint64_t hosts_at(const struct group_state *state, const char *text)
 {
-	const bool ipv6 = view->n_members && view->members[0].address[0] == '[';
+	const bool ipv6 = state->n_members && state->members[0].address.any.sa_family == AF_INET6;
 	union address wanted, address;
 	uint64_t set = 0;
 
 	if (address_resolve(&wanted, text, 0, ipv6 ? AF_INET6 : AF_INET))
 		return 0;
-	for (unsigned int i = 0; i < view->n_members; i++) {
+	for (unsigned int i = 0; i < state->n_members; i++) {
 		for (unsigned int link = 1; link <= 2; link++) {
-			if (address_parse(&address, view_link_address(&view->members[i], link)))
-				continue;
+			address = link == 1 ? state->members[i].address : state->members[i].second;
 			if (!address_port(&wanted))
 				address_set_port(&address, 0);
 			if (address_same(&address, &wanted))
-				set |= 1ULL << (view->members[i].id - 1);
+				set |= 1ULL << (state->members[i].id - 1);
 		}
 	}
 	return set;
@@ -95,10 +94,12 @@ static uint64_t hosts_at(const struct group_view *view, const char *text)
 static void hosts_list(const struct hosts *hosts, uint64_t set, char *text, size_t size)
 {
 	const char *names[PAXOS_NL_MEMBERS_MAX + 1] = { NULL };
+	char addresses[PAXOS_NL_MEMBERS_MAX][ADDRESS_NAME_SIZE];
 	size_t at = 0;
 
-	for (unsigned int i = 0; i < hosts->view.n_members; i++)
-		names[hosts->view.members[i].id] = hosts->view.members[i].address;
+	for (unsigned int i = 0; i < hosts->state.n_members; i++)
+		names[hosts->state.members[i].id] =
+			view_address(&hosts->state.members[i], 1, addresses[i]);
 	for (unsigned int i = 0; i < hosts->n_names; i++)
 		names[hosts->names[i].id] = hosts->names[i].text;
 	*text = '\0';
@@ -119,15 +120,15 @@ int host_find(const struct arguments *arguments, uint32_t group, const char *tex
 		*id = number;
 		return EXIT_FINE;
 	}
-	result = view_read(arguments, &group, &hosts.view);
+	result = view_read(arguments, &group, &hosts.state);
 	if (result)
 		return result;
-	*id = hosts.view.self;
+	*id = hosts.state.self;
 	if (!strcmp(text, "self"))
 		return EXIT_FINE;
 	hosts_read_names(&hosts);
 	/* A replacement may have the name of a dead member, so neither source overrides the other. */
-	set = hosts_called(&hosts, text) | hosts_at(&hosts.view, text);
+	set = hosts_called(&hosts, text) | hosts_at(&hosts.state, text);
 	for (end = now_ms() + ms; !set && now_ms() < end; set = hosts_called(&hosts, text)) {
 		change_nap();
 		hosts_read_names(&hosts);

@@ -11,7 +11,7 @@
 
 /* The members of a group, and the names that this host knows without asking another. */
 struct hosts {
-	struct group_view view;
+	struct group_state state;
 	unsigned int n_names;
 	struct host_name {
 		uint8_t id;
@@ -19,7 +19,7 @@ struct hosts {
 	} names[HOST_NAMES_MAX];
 };
 
-/* Add this host's name and those in the local replica to hosts->view, which must be set. */
+/* Add this host's name and those in the local replica to hosts->state, which must be set. */
 void hosts_read_names(struct hosts *hosts);
 
 /*

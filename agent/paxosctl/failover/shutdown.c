@@ -33,32 +33,32 @@ const struct option_spec shutdown_options[] = {
  */
 struct departure {
 	struct store store;
-	struct group_view view;
+	struct group_state state;
+	struct warnings warnings;
 	uint64_t lease, granted;
 	char armed[NAMES_SIZE];
 	uint32_t longest;
 };
 
-static bool shutdown_votes(const struct group_view *view)
+static bool shutdown_votes(const struct group_state *state)
 {
-	for (unsigned int i = 0; i < view->n_members; i++)
-		if (view->members[i].id == view->self)
-			return view->members[i].role == PAXOS_NL_ROLE_VOTER && view->agent.value;
-	return false;
+	const struct group_member *self = members_find(state, state->self);
+
+	return self && self->role == PAXOS_NL_ROLE_VOTER && state->agent;
 }
 
 /* This host does not count: whatever could disarm it has already stopped. */
 static bool shutdown_find_armed(struct departure *departure)
 {
-	const struct group_view *view = &departure->view;
+	const struct group_state *state = &departure->state;
 	struct fence_host host;
 	size_t n = 0;
 
 	departure->longest = 0;
-	for (unsigned int i = 0; i < view->n_members; i++) {
-		const uint8_t id = view->members[i].id;
+	for (unsigned int i = 0; i < state->n_members; i++) {
+		const uint8_t id = state->members[i].id;
 
-		if (id == view->self || !fence_is_armed(&departure->store, id, &host))
+		if (id == state->self || !fence_is_armed(&departure->store, id, &host))
 			continue;
 		n += snprintf(departure->armed + n, NAMES_SIZE - n, "%shost %u (%s)",
 			      n ? ", " : "", id, host.name);
@@ -68,21 +68,21 @@ static bool shutdown_find_armed(struct departure *departure)
 }
 
 /* Without the agent's judgement, go by what the kernel knows. */
-static struct control_vitals shutdown_vitals(const struct group_view *view,
-					     const struct member_view *member)
+static struct control_vitals shutdown_vitals(const struct warnings *warnings,
+					     const struct group_member *member)
 {
-	const struct control_health *health = &view->warnings.health;
+	const struct control_health *health = &warnings->health;
 
 	for (unsigned int i = 0; i < health->n_members; i++)
 		if (health->members[i].id == member->id)
 			return health->members[i];
 	return (struct control_vitals){
-		.able = member->up.value && !member->suspected.value,
+		.able = member->up && !member->numbers[PAXOS_A_MEMBER_SUSPECTED],
 		.stoppable = true,
 	};
 }
 
-static bool marker_holds(const struct paxos_pair *marker, const struct member_view *member)
+static bool marker_holds(const struct paxos_pair *marker, const struct group_member *member)
 {
 	char text[TEXT_SIZE];
 	uint64_t incarnation;
@@ -90,7 +90,7 @@ static bool marker_holds(const struct paxos_pair *marker, const struct member_vi
 	snprintf(text, sizeof(text), "%.*s", (int)marker->value.length,
 		 (const char *)marker->value.at);
 	return parse_number(text, 0, UINT64_MAX, &incarnation) &&
-	       incarnation >= member->incarnation.value;
+	       incarnation >= member->numbers[PAXOS_A_MEMBER_INCARNATION];
 }
 
 /* Put this host's marker if the @n compares of @items hold. @items has room for one more. */
@@ -108,8 +108,8 @@ static bool marker_put(struct departure *departure, struct paxos_item *items, si
 	}
 	if (!departure->lease)
 		return false;
-	snprintf(key, sizeof(key), PAXOS_KEYS_STOP "%u", departure->view.self);
-	snprintf(value, sizeof(value), "%" PRIu64, departure->view.incarnation.value);
+	snprintf(key, sizeof(key), PAXOS_KEYS_STOP "%u", departure->state.self);
+	snprintf(value, sizeof(value), "%" PRIu64, departure->state.incarnation);
 	items[n] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(key), paxos_string(value),
 			     departure->lease);
 	result = paxos_call(departure->store.client, &txn);
@@ -119,20 +119,19 @@ static bool marker_put(struct departure *departure, struct paxos_item *items, si
 /* True: a quorum stays without this host, and none of it will count on this host. */
 static bool shutdown_claim(struct departure *departure)
 {
-	const struct group_view *view = &departure->view;
-	const unsigned int majority = view_voters(view) / 2 + 1;
+	const struct group_state *state = &departure->state;
 	struct paxos_item items[PAXOS_NL_MEMBERS_MAX];
 	char keys[PAXOS_NL_MEMBERS_MAX][TEXT_SIZE];
 	size_t n = 0;
 
-	for (unsigned int i = 0; i < view->n_members; i++) {
-		const struct member_view *member = &view->members[i];
-		const struct control_vitals vitals = shutdown_vitals(view, member);
+	for (unsigned int i = 0; i < state->n_members; i++) {
+		const struct group_member *member = &state->members[i];
+		const struct control_vitals vitals = shutdown_vitals(&departure->warnings, member);
 		const struct paxos_result *marker;
 
-		if (member->id == view->self && !vitals.stoppable)
+		if (member->id == state->self && !vitals.stoppable)
 			return false;
-		if (member->id == view->self || member->role != PAXOS_NL_ROLE_VOTER || !vitals.able)
+		if (member->id == state->self || member->role != PAXOS_NL_ROLE_VOTER || !vitals.able)
 			continue;
 		snprintf(keys[i], TEXT_SIZE, PAXOS_KEYS_STOP "%u", member->id);
 		marker = store_known(&departure->store, keys[i], 0);
@@ -142,14 +141,13 @@ static bool shutdown_claim(struct departure *departure)
 				      PAXOS_KV_RELATION_EQUAL,
 				      marker->n_pairs ? marker->pairs->mod : 0);
 	}
-	return n >= MAX(view->q1.value ?: majority, view->q2.value ?: majority) &&
-	       marker_put(departure, items, n);
+	return n >= MAX(state->q1, state->q2) && marker_put(departure, items, n);
 }
 
 static int shutdown_wait(struct departure *departure, struct kernel *kernel)
 {
 	const struct paxos_request barrier = { .op = PAXOS_OP_BARRIER };
-	struct group_view *view = &departure->view;
+	struct group_state *state = &departure->state;
 	struct store *store = &departure->store;
 	const uint32_t limit = argument(store->arguments, "timeout") ? store->timeout : WAIT_MS;
 	const uint64_t start = now_ms();
@@ -159,13 +157,13 @@ static int shutdown_wait(struct departure *departure, struct kernel *kernel)
 	for (;; change_nap()) {
 		bool blocked, current;
 
-		if (view_get(kernel, store->group, view))
+		if (view_get(kernel, store->group, state))
 			return view_complain(store->arguments, kernel, store->group);
-		if (!shutdown_votes(view) || !fence_holds_store(view))
+		if (!shutdown_votes(state) || !fence_holds_store(state))
 			return EXIT_FINE;
-		warnings_get(view->id, CALL_MS, &view->warnings);
+		warnings_get(state->id, CALL_MS, &departure->warnings);
 		/* The kernel still counts members whose agents have stopped. */
-		blocked = view_no_quorum(view) || view->warnings.health.blocked;
+		blocked = standing_no_quorum(state) || departure->warnings.health.blocked;
 		current = !blocked && !paxos_call(store->client, &barrier)->error;
 		if (current)
 			answered = now_ms();
@@ -173,7 +171,7 @@ static int shutdown_wait(struct departure *departure, struct kernel *kernel)
 			return EXIT_FINE;
 		/* Once waiting, outlast any election or outage that the armed hosts survive. */
 		if (!current && (*said ? now_ms() - answered > departure->longest : blocked)) {
-			complain("group %u: no quorum: not waiting for %s", view->id,
+			complain("group %u: no quorum: not waiting for %s", state->id,
 				 departure->armed);
 			return EXIT_NO_QUORUM;
 		}
@@ -181,10 +179,10 @@ static int shutdown_wait(struct departure *departure, struct kernel *kernel)
 			break;
 		if (strcmp(said, departure->armed))
 			complain("group %u: this host's vote is needed: waiting up to %g s for %s to release shared storage",
-				 view->id, limit / 1000.0, departure->armed);
+				 state->id, limit / 1000.0, departure->armed);
 		memcpy(said, departure->armed, sizeof(said));
 	}
-	complain("group %u: gave up after %g s: %s may be reset when this host stops", view->id,
+	complain("group %u: gave up after %g s: %s may be reset when this host stops", state->id,
 		 limit / 1000.0, departure->armed);
 	return EXIT_ERROR;
 }

@@ -195,9 +195,9 @@ static uint32_t fenced_group(void)
 	uint32_t group = 0;
 
 	for (i = 0; views.n > 1 && i < views.n; i++) {
-		if (ask_dlm(views.views[i].id, &dlm))
+		if (ask_dlm(views.views[i].state.id, &dlm))
 			continue;
-		group = views.views[i].id;
+		group = views.views[i].state.id;
 		found++;
 	}
 	views_free(&views);

@@ -79,7 +79,7 @@ static void stand_by(struct opening *opening, const char *said)
 {
 	const size_t skip = heading_length(opening->arguments);
 	struct presence *presence = &opening->presence;
-	static struct group_view view;
+	static struct group_state state;
 	size_t length;
 
 	presence->report.trouble[0] = '\0';
@@ -93,7 +93,7 @@ static void stand_by(struct opening *opening, const char *said)
 		return;
 	paxos_client_set_timeout(opening->store.client, STANDBY_TTL_MS / 2);
 	if (!presence->lease)
-		presence->self = view_peek(opening->store.group, &view) ? view.self : 0;
+		presence->self = view_peek(opening->store.group, &state) ? state.self : 0;
 	/* Only a volume that has had a holder and a standby is expected to have them. */
 	if (!presence->known && lock_names_another_host(opening)) {
 		presence->known = true;

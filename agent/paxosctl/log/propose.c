@@ -42,27 +42,27 @@ static int take_outcome(struct nlmsghdr *message, void *arg)
 	return 0;
 }
 
-void outcome_explain(struct outcome *outcome, const struct group_view *view)
+void outcome_explain(struct outcome *outcome, const struct group_state *state)
 {
 	bool too_few;
 
 	if (!outcome->up.known) {
-		outcome->up = view->up;
-		outcome->needed = (struct maybe){ true, view_needed(view) };
+		outcome->up = REPORTED(state, PAXOS_A_UP);
+		outcome->needed = (struct maybe){ true, standing_needed(state) };
 	}
-	view_reason(view, outcome->reason);
+	view_reason(state, outcome->reason);
 	/* A host that is not a member counts nobody. */
-	if (!standing_is_member(view_standing(view))) {
-		outcome->removed = view_standing(view) == STANDING_REMOVED;
+	if (!standing_is_member(standing_of(state))) {
+		outcome->removed = standing_of(state) == STANDING_REMOVED;
 		return;
 	}
 	too_few = outcome->up.value < outcome->needed.value;
-	outcome->no_quorum = too_few || view_no_quorum(view);
+	outcome->no_quorum = too_few || standing_no_quorum(state);
 	/* If the group lacks a quorum now, its reason says more. */
-	if (too_few && !view_no_quorum(view))
+	if (too_few && !standing_no_quorum(state))
 		snprintf(outcome->reason, sizeof(outcome->reason),
 			 "no quorum: %" PRIu64 " of %u, %" PRIu64 " needed",
-			 outcome->up.value, view_voters(view),
+			 outcome->up.value, view_voters(state),
 			 outcome->needed.value);
 	else if (!*outcome->reason)
 		snprintf(outcome->reason, sizeof(outcome->reason),
@@ -72,7 +72,7 @@ void outcome_explain(struct outcome *outcome, const struct group_view *view)
 int outcome_get(struct kernel *kernel, struct nl_msg *request, uint32_t group,
 		struct outcome *outcome)
 {
-	struct group_view view;
+	struct group_state state;
 
 	memset(outcome, 0, sizeof(*outcome));
 	if (kernel_call(kernel, request, REPLY_ONE, take_outcome, outcome)) {
@@ -83,8 +83,8 @@ int outcome_get(struct kernel *kernel, struct nl_msg *request, uint32_t group,
 	if (outcome->outcome == PAXOS_NL_OUTCOME_CHOSEN)
 		return 0;
 	/* The group's state explains more than that it failed. */
-	if (!view_get(kernel, group, &view))
-		outcome_explain(outcome, &view);
+	if (!view_get(kernel, group, &state))
+		outcome_explain(outcome, &state);
 	else	/* the group was deleted meanwhile */
 		snprintf(outcome->reason, sizeof(outcome->reason), "%s",
 			 kernel_failure(kernel)->sentence);

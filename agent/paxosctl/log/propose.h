@@ -34,8 +34,8 @@ struct outcome {
 int outcome_get(struct kernel *kernel, struct nl_msg *request, uint32_t group,
 		struct outcome *outcome);
 
-/* outcome_explain - say in @outcome why it was not chosen, as @view shows it */
-void outcome_explain(struct outcome *outcome, const struct group_view *view);
+/* outcome_explain - say in @outcome why it was not chosen, as @state shows it */
+void outcome_explain(struct outcome *outcome, const struct group_state *state);
 
 /*
  * propose_in_time - propose @value, or a no-op if that is NULL, and wait

@@ -14,22 +14,22 @@ const struct option_spec campaign_options[] = {
 	OPTION_END
 };
 
-static bool leads(const struct group_view *view)
+static bool leads(const struct group_state *state)
 {
-	return view->phase == PAXOS_NL_PHASE_LEADER &&
-	       view->leader == view->self;
+	return state->phase == PAXOS_NL_PHASE_LEADER &&
+	       state->leader == state->self;
 }
 
 /* Wait until this member leads. Returns 0 with the last state, or -1. */
 static int await(struct kernel *kernel, struct kernel *listener,
-		 uint32_t group, uint32_t timeout, struct group_view *view)
+		 uint32_t group, uint32_t timeout, struct group_state *state)
 {
 	uint64_t end = now_ms() + timeout;
 
 	do {
-		if (view_get(kernel, group, view))
+		if (view_get(kernel, group, state))
 			return -1;
-		if (leads(view))
+		if (leads(state))
 			return 0;
 		/* An event only wakes this up: the state counts. */
 		kernel_listen(listener, LOOK_EVERY, NULL, NULL);
@@ -38,31 +38,31 @@ static int await(struct kernel *kernel, struct kernel *listener,
 }
 
 static int report(const struct arguments *arguments,
-		  const struct group_view *view)
+		  const struct group_state *state)
 {
 	char ballot[BALLOT_SIZE], reason[VIEW_REASON_SIZE];
 
-	print_ballot(ballot, view->ballot.value);
-	view_reason(view, reason);
+	print_ballot(ballot, state->ballot);
+	view_reason(state, reason);
 	if (print_json) {
 		json_put_object(NULL);
-		json_number("group", view->id);
-		json_bool("leads", leads(view));
+		json_number("group", state->id);
+		json_bool("leads", leads(state));
 		json_put_string("ballot", ballot);
-		json_maybe_string("reason", leads(view) ? NULL : reason);
+		json_maybe_string("reason", leads(state) ? NULL : reason);
 		json_end();
-	} else if (leads(view)) {
-		print("member %u leads, ballot %s\n", view->self, ballot);
-	} else if (view->leader) {
+	} else if (leads(state)) {
+		print("member %u leads, ballot %s\n", state->self, ballot);
+	} else if (state->leader) {
 		wrong(arguments, "member %u leads, ballot %s: it campaigned first or has a higher ballot",
-		      view->leader, ballot);
+		      state->leader, ballot);
 	} else {
 		wrong(arguments, "not elected: %s",
-		      *reason ? reason : name_phase(view->phase));
+		      *reason ? reason : name_phase(state->phase));
 	}
-	if (leads(view))
+	if (leads(state))
 		return EXIT_FINE;
-	return view_no_quorum(view) ? EXIT_NO_QUORUM : EXIT_ERROR;
+	return standing_no_quorum(state) ? EXIT_NO_QUORUM : EXIT_ERROR;
 }
 
 static int campaign(const struct asking *asking, struct kernel *listener)
@@ -71,7 +71,7 @@ static int campaign(const struct asking *asking, struct kernel *listener)
 	struct kernel *kernel = asking->kernel;
 	uint32_t group = asking->group, timeout = asking->timeout;
 	struct nl_msg *request = kernel_request(kernel, PAXOS_CMD_CAMPAIGN, group);
-	struct group_view view;
+	struct group_state state;
 
 	if (kernel_call(kernel, request, REPLY_ACK, NULL, NULL)) {
 		/* If this member already leads, that is fine. */
@@ -87,9 +87,9 @@ static int campaign(const struct asking *asking, struct kernel *listener)
 		}
 		return EXIT_FINE;
 	}
-	if (await(kernel, listener ? listener : kernel, group, timeout, &view))
+	if (await(kernel, listener ? listener : kernel, group, timeout, &state))
 		return view_complain(arguments, kernel, group);
-	return report(arguments, &view);
+	return report(arguments, &state);
 }
 
 int run_campaign(const struct arguments *arguments)

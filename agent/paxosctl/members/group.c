@@ -248,8 +248,8 @@ static int take_cipher(struct nlmsghdr *message, void *arg)
 static int ask_cipher(struct kernel *kernel, const struct config *config, bool exists,
 		      struct cipher *cipher)
 {
-	struct nl_msg *request = exists ? kernel_request(kernel, PAXOS_CMD_GROUP_GET, config->group) :
-					  kernel_request(kernel, PAXOS_CMD_STATS_GET, 0);
+	const uint8_t cmd = exists ? PAXOS_CMD_GROUP_GET : PAXOS_CMD_STATS_GET;
+	struct nl_msg *request = kernel_request(kernel, cmd, exists ? config->group : 0);
 
 	*cipher = (struct cipher){ 0 };
 	memcpy(cipher->cluster, config->cluster, sizeof(cipher->cluster));
@@ -432,7 +432,8 @@ int run_group_del(const struct arguments *arguments)
 int run_group_list(const struct arguments *arguments)
 {
 	struct kernel *kernel = view_connect(arguments);
-	const struct group_view *view;
+	const struct group_state *state;
+	char cluster[2 * PAXOS_CLUSTER_SIZE + 1];
 	struct views views;
 	unsigned int i;
 
@@ -449,23 +450,24 @@ int run_group_list(const struct arguments *arguments)
 		json_put_array("groups");
 	}
 	for (i = 0; i < views.n; i++) {
-		view = &views.views[i];
+		state = &views.views[i].state;
+		sodium_bin2hex(cluster, sizeof(cluster), state->cluster, sizeof(state->cluster));
 		if (print_json) {
 			json_put_object(NULL);
-			json_number("group", view->id);
-			json_put_string("cluster", view->cluster);
-			json_number("self", view->self);
-			json_number("members", view->n_members);
+			json_number("group", state->id);
+			json_put_string("cluster", cluster);
+			json_number("self", state->self);
+			json_number("members", state->n_members);
 			json_put_string("durability",
-					name_durability(view->durability));
-			json_put_string("state", name_state(view->state));
+					name_durability(state->durability));
+			json_put_string("state", name_state(state->state));
 			json_end();
 		} else {
 			print("%u  cluster %s  member %u of %u  %s  %s\n",
-			      view->id, view->cluster, view->self,
-			      view->n_members,
-			      name_durability(view->durability),
-			      name_state(view->state));
+			      state->id, cluster, state->self,
+			      state->n_members,
+			      name_durability(state->durability),
+			      name_state(state->state));
 		}
 	}
 	if (print_json) {

@@ -67,10 +67,10 @@ static int ask_here(const struct asking *asking,
 static void await_epoch(const struct asking *asking, uint64_t epoch)
 {
 	const uint64_t end = now_ms() + asking->timeout;
-	struct group_view view;
+	struct group_state state;
 
-	while (!view_get(asking->kernel, asking->group, &view) &&
-	       view.epoch.value < epoch && now_ms() < end)
+	while (!view_get(asking->kernel, asking->group, &state) &&
+	       state.epoch < epoch && now_ms() < end)
 		change_nap();
 }
 
@@ -104,10 +104,10 @@ static int take_answer(const struct relay_answer *answer, uint8_t leader,
 }
 
 /* Does this member know a leader, or can it expect to know one soon? */
-static bool takes_part(const struct group_view *view)
+static bool takes_part(const struct group_state *state)
 {
-	return view->state == PAXOS_NL_STATE_RUNNING && view->epoch.value &&
-	       view->wait != PAXOS_NL_WAIT_MEMBER && !view_no_quorum(view);
+	return state->state == PAXOS_NL_STATE_RUNNING && state->epoch &&
+	       state->wait != PAXOS_NL_WAIT_MEMBER && !standing_no_quorum(state);
 }
 
 /* Refusals that end when the lead has moved, or another change is through. */
@@ -125,7 +125,7 @@ int leader_ask(const struct asking *asking, struct relay_request request,
 	const uint64_t end = now_ms() + asking->timeout;
 	struct relay_answer answer;
 	unsigned int declined = 0;
-	struct group_view view;
+	struct group_state state;
 	struct failure failure;
 
 	request.timeout = htole32(asking->timeout);
@@ -134,13 +134,13 @@ int leader_ask(const struct asking *asking, struct relay_request request,
 			return 0;
 		failure = *kernel_failure(asking->kernel);
 		if (!is_transient(&request, failure.error) ||
-		    view_get(asking->kernel, asking->group, &view) ||
-		    !takes_part(&view))
+		    view_get(asking->kernel, asking->group, &state) ||
+		    !takes_part(&state))
 			break;
-		if (view.leader && view.leader != view.self) {
-			request.leader = view.leader;
+		if (state.leader && state.leader != state.self) {
+			request.leader = state.leader;
 			control_relay(asking->group, &request, &answer);
-			if (!take_answer(&answer, view.leader, change, &failure)) {
+			if (!take_answer(&answer, state.leader, change, &failure)) {
 				await_epoch(asking, change->epoch.value);
 				return 0;
 			}
@@ -154,37 +154,37 @@ int leader_ask(const struct asking *asking, struct relay_request request,
 	return -1;
 }
 
-int quorum_view(const struct asking *asking, struct group_view *view)
+int quorum_view(const struct asking *asking, struct group_state *state)
 {
 	struct kernel *kernel = asking->kernel;
 	struct change read = { 0 };
 
 	if (kernel_call(kernel, begin(asking, PAXOS_CMD_READ), REPLY_ONE,
 			take_outcome, &read) ||
-	    view_get(kernel, asking->group, view))
+	    view_get(kernel, asking->group, state))
 		return change_refused(asking);
 	if (read.outcome == PAXOS_NL_OUTCOME_CHOSEN)
 		return EXIT_FINE;
 	wrong(asking->arguments,
 	      "nothing was changed: this member could not catch up with a quorum in time. Check paxosctl status");
-	return view_no_quorum(view) ? EXIT_NO_QUORUM : EXIT_ERROR;
+	return standing_no_quorum(state) ? EXIT_NO_QUORUM : EXIT_ERROR;
 }
 
-int leader_view(const struct asking *asking, struct group_view *view)
+int leader_view(const struct asking *asking, struct group_state *state)
 {
 	struct kernel *kernel = asking->kernel;
 
-	if (view_get(kernel, asking->group, view))
+	if (view_get(kernel, asking->group, state))
 		return change_refused(asking);
-	if (view->leader == view->self)
+	if (state->leader == state->self)
 		return EXIT_FINE;
-	if (!takes_part(view)) {
+	if (!takes_part(state)) {
 		kernel_set_failure(kernel, &(struct failure){
-			.error = view->state == PAXOS_NL_STATE_RUNNING ? ENOLINK : EUNATCH,
+			.error = state->state == PAXOS_NL_STATE_RUNNING ? ENOLINK : EUNATCH,
 			.sentence = "this member may not know the present members yet: try again",
 		});
 		return change_refused(asking);
 	}
 	/* A follower may lag: adding a voter that it lacks would demote it. */
-	return quorum_view(asking, view);
+	return quorum_view(asking, state);
 }

@@ -20,11 +20,11 @@ int leader_ask(const struct asking *asking, struct relay_request request,
  * A view that has every change made so far, on any host. Returns 0, or an exit
  * status after a complaint.
  */
-int quorum_view(const struct asking *asking, struct group_view *view);
+int quorum_view(const struct asking *asking, struct group_state *state);
 /*
  * The same, as the basis of a change. A leader trusts its own view: if it was deposed, the
  * change fails, and it may lack the Prepare quorum that a read needs.
  */
-int leader_view(const struct asking *asking, struct group_view *view);
+int leader_view(const struct asking *asking, struct group_state *state);
 
 #endif

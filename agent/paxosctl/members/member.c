@@ -88,7 +88,7 @@ static int read_address(const struct arguments *arguments, unsigned int at,
 static int begin_at(struct asking *asking, const struct arguments *arguments,
 		    unsigned int at, union address *address)
 {
-	struct group_view view;
+	struct group_state state;
 	bool ipv6;
 
 	if (!address_is_name(arguments->operands[at]))
@@ -96,8 +96,8 @@ static int begin_at(struct asking *asking, const struct arguments *arguments,
 		       change_begin(asking, arguments);
 	if (change_begin(asking, arguments))
 		return -1;
-	ipv6 = !view_get(asking->kernel, asking->group, &view) &&
-	       view.n_members && view.members[0].address[0] == '[';
+	ipv6 = !view_get(asking->kernel, asking->group, &state) &&
+	       state.n_members && state.members[0].address.any.sa_family == AF_INET6;
 	return read_address(arguments, at, ipv6 ? AF_INET6 : AF_INET, address);
 }
 
@@ -161,9 +161,9 @@ static int report(const struct asking *asking, uint8_t id,
  */
 static int confirm_epoch(const struct asking *asking, uint64_t epoch)
 {
-	struct group_view view;
+	struct group_state state;
 
-	return quorum_view(asking, &view) ?: view.epoch.value == epoch ? 0 : OUTDATED;
+	return quorum_view(asking, &state) ?: state.epoch == epoch ? 0 : OUTDATED;
 }
 
 /*
@@ -203,8 +203,8 @@ static int change_member(const struct asking *asking, uint64_t epoch, uint8_t id
 static int promote(const struct asking *asking, uint64_t epoch, uint8_t id, uint32_t wait)
 {
 	uint64_t end = now_ms() + wait, said = now_ms();
-	struct group_view view;
-	unsigned int i;
+	const struct group_member *member;
+	struct group_state state;
 	bool busy;
 	int result;
 
@@ -217,38 +217,17 @@ static int promote(const struct asking *asking, uint64_t epoch, uint8_t id, uint
 			break;
 		change_nap();
 		if (print_json || now_ms() - said < 1000 ||
-		    view_get(asking->kernel, asking->group, &view))
+		    view_get(asking->kernel, asking->group, &state))
 			continue;
 		said = now_ms();
-		for (i = 0; i < view.n_members; i++)
-			if (view.members[i].id == id)
-				print("member %u has %" PRIu64 " of %" PRIu64
-				      " slots%s\n", id,
-				      view.members[i].commit.value,
-				      view.commit.value,
-				      view.members[i].up.value ? "" :
-				      ", and is not heard");
+		member = members_find(&state, id);
+		if (member)
+			print("member %u has %" PRIu64 " of %" PRIu64 " slots%s\n", id,
+			      member->commit, state.commit, member->up ? "" : ", and is not heard");
 	}
 	/* Ask once more, to print the reason. */
 	return change_member(asking, epoch, id, PAXOS_NL_ROLE_VOTER, NULL, &votes,
 			     NULL);
-}
-
-static const struct member_view *find(const struct group_view *view, uint8_t id)
-{
-	unsigned int i;
-
-	for (i = 0; i < view->n_members; i++)
-		if (view->members[i].id == id)
-			return &view->members[i];
-	return NULL;
-}
-
-static bool is_at(const struct member_view *member, const union address *address)
-{
-	char name[ADDRESS_NAME_SIZE];
-
-	return !strcmp(member->address, address_name(address, name));
 }
 
 /*
@@ -258,21 +237,21 @@ static bool is_at(const struct member_view *member, const union address *address
 static int add(const struct asking *asking, uint8_t id,
 	       const union address *address)
 {
-	const struct member_view *member;
-	struct group_view view;
-	int result = leader_view(asking, &view);
+	const struct group_member *member;
+	struct group_state state;
+	int result = leader_view(asking, &state);
 
 	if (result)
 		return result;
-	member = find(&view, id);
+	member = members_find(&state, id);
 	if (!member)
-		return change_member(asking, view.epoch.value, id, PAXOS_NL_ROLE_LEARNER, address,
+		return change_member(asking, state.epoch, id, PAXOS_NL_ROLE_LEARNER, address,
 				     &learns, NULL);
-	if (!is_at(member, address))
+	if (!address_same(&member->address, address))
 		return wrong(asking->arguments,
 			     "member %u exists, with another address: use paxosctl member move to change that",
 			     id);
-	return change_member(asking, view.epoch.value, id, member->role, address,
+	return change_member(asking, state.epoch, id, member->role, address,
 			     member->role == PAXOS_NL_ROLE_VOTER ?
 			     &there_votes : &there_learns, NULL);
 }
@@ -296,15 +275,15 @@ int run_member_add(const struct arguments *arguments)
 static int change_role(const struct asking *asking, uint8_t id, uint8_t role,
 		       const struct doing *doing, uint32_t wait)
 {
-	struct group_view view;
+	struct group_state state;
 
-	if (view_get(asking->kernel, asking->group, &view))
+	if (view_get(asking->kernel, asking->group, &state))
 		return change_refused(asking);
 	if (role == PAXOS_NL_ROLE_VOTER)
-		return promote(asking, view.epoch.value, id, wait);
+		return promote(asking, state.epoch, id, wait);
 	if (role == PAXOS_NL_ROLE_NONE && fence_check_removal(asking, id))
 		return EXIT_ERROR;
-	return change_member(asking, view.epoch.value, id, role, NULL, doing, NULL);
+	return change_member(asking, state.epoch, id, role, NULL, doing, NULL);
 }
 
 static int change_one(const struct arguments *arguments, uint8_t role,
@@ -326,16 +305,16 @@ static int change_one(const struct arguments *arguments, uint8_t role,
 static int move(const struct asking *asking, uint8_t id,
 		const union address *address)
 {
-	const struct member_view *member;
-	struct group_view view;
-	int result = leader_view(asking, &view);
+	const struct group_member *member;
+	struct group_state state;
+	int result = leader_view(asking, &state);
 
 	if (result)
 		return result;
-	member = find(&view, id);
+	member = members_find(&state, id);
 	if (!member)
 		return wrong(asking->arguments, "there is no member %u", id);
-	return change_member(asking, view.epoch.value, id, member->role, address, &moved, NULL);
+	return change_member(asking, state.epoch, id, member->role, address, &moved, NULL);
 }
 
 int run_member_move(const struct arguments *arguments)
@@ -371,7 +350,8 @@ int run_member_promote(const struct arguments *arguments)
 {
 	uint32_t wait;
 
-	return read_wait(arguments, &wait) ?: change_one(arguments, PAXOS_NL_ROLE_VOTER, &votes, wait);
+	return read_wait(arguments, &wait) ?:
+	       change_one(arguments, PAXOS_NL_ROLE_VOTER, &votes, wait);
 }
 
 /**
@@ -450,13 +430,13 @@ static int inherit(const struct asking *asking, uint64_t epoch, uint8_t old, uin
 
 /* Refuse what would take a vote away and give nobody one. */
 static int check_replace(const struct asking *asking,
-			 const struct member_view *was,
-			 const struct member_view *is,
+			 const struct group_member *was,
+			 const struct group_member *is,
 			 const union address *address)
 {
 	if (!is)
 		return EXIT_FINE;
-	if (!is_at(is, address))
+	if (!address_same(&is->address, address))
 		return wrong(asking->arguments,
 			     "member %u exists, with another address: give the former member by its id, and an unused id for the fresh host",
 			     is->id);
@@ -468,26 +448,26 @@ static int check_replace(const struct asking *asking,
 	return EXIT_FINE;
 }
 
-static bool is_down(const struct member_view *member)
+static bool is_down(const struct group_member *member)
 {
-	return member && member->up.known && !member->up.value;
+	return member && !member->up;
 }
 
 /*
  * A host that got a new disk keeps its address, and the member that it was has to go
  * before it can be another one there. Nobody misses that member: it cannot vote.
  */
-static bool is_in_the_way(const struct member_view *was,
+static bool is_in_the_way(const struct group_member *was,
 			  const union address *address)
 {
-	return is_down(was) && is_at(was, address);
+	return is_down(was) && address_same(&was->address, address);
 }
 
 /*
  * Is it @member that has @address? This host may know a silent one only from an outdated
  * file.
  */
-static bool leader_has_at(const struct asking *asking, const struct member_view *member,
+static bool leader_has_at(const struct asking *asking, const struct group_member *member,
 			  const union address *address)
 {
 	struct relay_request request = member_request(member->id, member->role, address);
@@ -505,8 +485,8 @@ static bool leader_has_at(const struct asking *asking, const struct member_view 
 static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 		   const union address *address, uint32_t wait)
 {
-	const struct member_view *was, *is;
-	struct group_view view;
+	const struct group_member *was, *is;
+	struct group_state state;
 	bool first, to_add;
 	uint64_t epoch;
 	int result;
@@ -515,12 +495,12 @@ static int replace(const struct asking *asking, uint8_t old, uint8_t new,
 		return wrong(asking->arguments,
 			     "member %u cannot replace itself: give the fresh host an id that was never used",
 			     old);
-	result = leader_view(asking, &view);
+	result = leader_view(asking, &state);
 	if (result)
 		return result;
-	epoch = view.epoch.value;
-	was = find(&view, old);
-	is = find(&view, new);
+	epoch = state.epoch;
+	was = members_find(&state, old);
+	is = members_find(&state, new);
 	if (!was && !is)
 		return wrong(asking->arguments, "there is no member %u. If it was removed, run paxosctl member add %u ADDRESS, then promote",
 			     old, new);

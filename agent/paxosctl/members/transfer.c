@@ -16,28 +16,28 @@ const struct option_spec transfer_options[] = {
 };
 
 static int report(const struct arguments *arguments,
-		  const struct group_view *view, uint8_t to)
+		  const struct group_state *state, uint8_t to)
 {
 	char ballot[BALLOT_SIZE];
 
-	print_ballot(ballot, view->ballot.value);
+	print_ballot(ballot, state->ballot);
 	if (print_json) {
 		json_put_object(NULL);
-		json_number("group", view->id);
-		json_number("leader", view->leader);
-		json_bool("transferred", view->leader == to);
+		json_number("group", state->id);
+		json_number("leader", state->leader);
+		json_bool("transferred", state->leader == to);
 		json_put_string("ballot", ballot);
 		json_end();
-	} else if (view->leader == to) {
+	} else if (state->leader == to) {
 		print("member %u leads, ballot %s\n", to, ballot);
-	} else if (view->leader) {
+	} else if (state->leader) {
 		wrong(arguments, "member %u has not taken over in time: member %u leads, ballot %s",
-		      to, view->leader, ballot);
+		      to, state->leader, ballot);
 	} else {
 		wrong(arguments, "member %u has not taken over in time, and no leader is known",
 		      to);
 	}
-	return view->leader == to ? EXIT_FINE : EXIT_ERROR;
+	return state->leader == to ? EXIT_FINE : EXIT_ERROR;
 }
 
 static int transfer(const struct asking *asking, struct kernel *listener, const char *host)
@@ -47,16 +47,16 @@ static int transfer(const struct asking *asking, struct kernel *listener, const 
 	struct kernel *kernel = asking->kernel;
 	const uint32_t group = asking->group;
 	struct change change = { 0 };
-	struct group_view view;
+	struct group_state state;
 	uint64_t end;
 	uint8_t to;
 
 	if (host_find(arguments, group, host, 0, &to))
 		return EXIT_ERROR;
-	if (view_get(kernel, group, &view))
+	if (view_get(kernel, group, &state))
 		return view_complain(arguments, kernel, group);
-	if (view.leader == to)
-		return report(arguments, &view, to);
+	if (state.leader == to)
+		return report(arguments, &state, to);
 	request.member = to;
 	if (leader_ask(asking, request, &change) &&
 	    kernel_failure(kernel)->error != EALREADY)
@@ -65,10 +65,10 @@ static int transfer(const struct asking *asking, struct kernel *listener, const 
 	do {
 		/* An event only wakes this up: the state counts. */
 		kernel_listen(listener, LOOK_EVERY, NULL, NULL);
-		if (view_get(kernel, group, &view))
+		if (view_get(kernel, group, &state))
 			return view_complain(arguments, kernel, group);
-	} while (view.leader != to && now_ms() < end);
-	return report(arguments, &view, to);
+	} while (state.leader != to && now_ms() < end);
+	return report(arguments, &state, to);
 }
 
 int run_transfer(const struct arguments *arguments)

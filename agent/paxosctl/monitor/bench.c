@@ -63,14 +63,14 @@ static int read_plan(const struct arguments *arguments, struct plan *plan)
 }
 
 /* Leave most of the group's window and memory to others. */
-static uint64_t parallel_allowed(const struct plan *plan, const struct group_view *view)
+static uint64_t parallel_allowed(const struct plan *plan, const struct group_state *state)
 {
 	uint64_t parallel = plan->parallel, bytes = FLIGHT_BYTES;
 
-	if (view->window.known)
-		parallel = MIN(parallel, view->window.value / 4);
-	if (view->bytes.known)
-		bytes = MIN(bytes, view->bytes.value / 4);
+	if (state->has[PAXOS_A_WINDOW])
+		parallel = MIN(parallel, state->window / 4);
+	if (state->has[PAXOS_A_BYTES])
+		bytes = MIN(bytes, state->numbers[PAXOS_A_BYTES] / 4);
 	parallel = MIN(parallel, bytes / (plan->size + OVERHEAD));
 	return MAX(parallel, 1);
 }
@@ -115,27 +115,27 @@ static int plan_rows(const struct arguments *arguments, struct plan *plan, uint6
 }
 
 /* Without the barrier, a host that lags would plan with room that is gone. */
-static int prepare(struct store *store, struct plan *plan, struct group_view *view)
+static int prepare(struct store *store, struct plan *plan, struct group_state *state)
 {
 	const int result = store_call(store, &(struct paxos_request){ .op = PAXOS_OP_BARRIER }) ?:
 			   store_call(store, &(struct paxos_request){ .op = PAXOS_OP_INFO }) ?:
-			   view_read(store->arguments, &store->group, view);
+			   view_read(store->arguments, &store->group, state);
 
 	if (result)
 		return result;
-	plan->parallel = parallel_allowed(plan, view);
+	plan->parallel = parallel_allowed(plan, state);
 	return plan_rows(store->arguments, plan, bench_room(store->result),
-			 view->durability != PAXOS_NL_DURABILITY_MEMORY);
+			 state->durability != PAXOS_NL_DURABILITY_MEMORY);
 }
 
-static int measure(struct bench *bench, struct measurement *row, struct group_view *view)
+static int measure(struct bench *bench, struct measurement *row, struct group_state *state)
 {
-	const uint64_t ballot = view->ballot.value;
-	const uint8_t leader = view->leader;
+	const uint64_t ballot = state->ballot;
+	const uint8_t leader = state->leader;
 	const int result = bench_measure(bench, row) ?:
-			   view_read(bench->store.arguments, &bench->store.group, view);
+			   view_read(bench->store.arguments, &bench->store.group, state);
 
-	if (view->leader == leader && view->ballot.value == ballot)
+	if (state->leader == leader && state->ballot == ballot)
 		row->leader = leader;
 	return result;
 }
@@ -154,7 +154,7 @@ static int remove_keys(struct bench *bench, int status)
 	return status;
 }
 
-static int run_plan(struct bench *bench, struct plan *plan, struct group_view *view)
+static int run_plan(struct bench *bench, struct plan *plan, struct group_state *state)
 {
 	const struct paxos_request grant = { .op = PAXOS_OP_GRANT, .ttl = BENCH_LEASE_MS };
 	size_t done = 0;
@@ -167,13 +167,13 @@ static int run_plan(struct bench *bench, struct plan *plan, struct group_view *v
 	bench->lease = bench->store.result->lease;
 	result = bench_seed(bench);
 	while (!result && done < plan->n_rows) {
-		result = measure(bench, &plan->rows[done], view);
+		result = measure(bench, &plan->rows[done], state);
 		done += !result;
 	}
 	/* First, because printing may block or raise SIGPIPE. */
 	result = remove_keys(bench, result);
 	if (done)
-		bench_print(bench, view, plan->rows, done);
+		bench_print(bench, state, plan->rows, done);
 	return result;
 }
 
@@ -194,7 +194,7 @@ int run_bench(const struct arguments *arguments)
 {
 	struct plan plan = { .size = 256, .parallel = 32, .count = 10000, .duration = 3000 };
 	struct bench bench = { 0 };
-	struct group_view view;
+	struct group_state state;
 	int result;
 	size_t i;
 
@@ -206,7 +206,7 @@ int run_bench(const struct arguments *arguments)
 	draw_data(&bench, plan.size);
 	result = check_operation(&bench.store, &(struct operation){
 		.what = PAXOS_KV_OPERATION_PUT, .key = bench.prefix,
-	}) ?: prepare(&bench.store, &plan, &view) ?: run_plan(&bench, &plan, &view);
+	}) ?: prepare(&bench.store, &plan, &state) ?: run_plan(&bench, &plan, &state);
 	for (i = 0; i < plan.n_rows; i++)
 		free(plan.rows[i].latencies);
 	store_close(&bench.store);

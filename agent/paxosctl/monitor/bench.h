@@ -57,8 +57,8 @@ int bench_seed(struct bench *bench);
 /* Fill in @row. Returns an exit status, after a complaint unless a signal came. */
 int bench_measure(struct bench *bench, struct measurement *row);
 
-struct group_view;
-void bench_print(const struct bench *bench, const struct group_view *view,
+struct group_state;
+void bench_print(const struct bench *bench, const struct group_state *state,
 		 const struct measurement *rows, size_t n);
 
 #endif

@@ -31,23 +31,23 @@ static double rate(const struct measurement *row)
 	return row->done * 1e9 / (row->elapsed ?: 1);
 }
 
-static const char *durability(const struct group_view *view)
+static const char *durability(const struct group_state *state)
 {
-	return view->durability == PAXOS_NL_DURABILITY_MEMORY ? "memory" : "sync";
+	return state->durability == PAXOS_NL_DURABILITY_MEMORY ? "memory" : "sync";
 }
 
-static void row_json(const struct bench *bench, const struct group_view *view,
+static void row_json(const struct bench *bench, const struct group_state *state,
 		     const struct measurement *row)
 {
 	size_t i;
 
 	json_put_object(NULL);
-	json_number("group", view->id);
-	json_number("self", view->self);
+	json_number("group", state->id);
+	json_number("self", state->self);
 	json_maybe("leader", unless_zero(row->leader));
-	json_maybe_bool("leads", (struct maybe){ row->leader, row->leader == view->self });
-	json_number("voters", view_voters(view));
-	json_put_string("durability", durability(view));
+	json_maybe_bool("leads", (struct maybe){ row->leader, row->leader == state->self });
+	json_number("voters", view_voters(state));
+	json_put_string("durability", durability(state));
 	json_put_string("operation", bench_operation(row));
 	json_number("size", bench->value.length);
 	json_number("parallel", row->parallel);
@@ -77,7 +77,7 @@ static void row_cells(struct table *table, const struct measurement *row)
 	table_cell(table, "%s", row->limit);
 }
 
-static void print_role(const struct group_view *view, const struct measurement *rows, size_t n)
+static void print_role(const struct group_state *state, const struct measurement *rows, size_t n)
 {
 	uint8_t leader = rows[0].leader;
 	size_t i;
@@ -87,13 +87,13 @@ static void print_role(const struct group_view *view, const struct measurement *
 			leader = 0;
 	if (!leader)
 		print("the leader changed during the run");
-	else if (leader == view->self)
+	else if (leader == state->self)
 		print("this host leads");
 	else
 		print("this host follows member %u", leader);
 }
 
-void bench_print(const struct bench *bench, const struct group_view *view,
+void bench_print(const struct bench *bench, const struct group_state *state,
 		 const struct measurement *rows, size_t n)
 {
 	/* Only the first and the last column hold words. */
@@ -102,12 +102,12 @@ void bench_print(const struct bench *bench, const struct group_view *view,
 
 	if (print_json) {
 		for (i = 0; i < n; i++)
-			row_json(bench, view, &rows[i]);
+			row_json(bench, state, &rows[i]);
 		return;
 	}
-	print("group %u: ", view->id);
-	print_role(view, rows, n);
-	print("; voters %u, %s, %zu-byte values\n", view_voters(view), durability(view),
+	print("group %u: ", state->id);
+	print_role(state, rows, n);
+	print("; voters %u, %s, %zu-byte values\n", view_voters(state), durability(state),
 	      bench->value.length);
 	table_titles(&table, "OP|PARALLEL|COUNT|RATE/S");
 	for (i = 0; i < PERCENTILES; i++)

@@ -10,46 +10,45 @@
 #define LOOK_MS		20
 
 /* Its host, its agent, or only its member: it may not be started. */
-static bool is_missing(const struct group_view *view,
-		       const struct member_view *member)
+static bool is_missing(const struct group_state *state,
+		       const struct group_member *member)
 {
-	return !member->heard.known || member->heard.value >= KERNEL_SILENT ||
-	       (member->up.known && !member->up.value) ||
-	       (view->agent.value && member->suspected.value);
+	return !member->has[PAXOS_A_MEMBER_HEARD] ||
+	       member->numbers[PAXOS_A_MEMBER_HEARD] >= KERNEL_SILENT || !member->up ||
+	       (state->agent && member->numbers[PAXOS_A_MEMBER_SUSPECTED]);
 }
 
-static bool has_fresh_suspect(const struct group_view *view)
+static bool has_fresh_suspect(const struct group_state *state)
 {
-	for (unsigned int i = 0; i < view->n_members; i++) {
-		const struct member_view *member = &view->members[i];
+	for (unsigned int i = 0; i < state->n_members; i++) {
+		const struct group_member *member = &state->members[i];
 
-		if (member->suspected.value && member->agent_heard.known &&
-		    member->agent_heard.value < KERNEL_SILENT)
+		if (member->numbers[PAXOS_A_MEMBER_SUSPECTED] && member->agent_heard < KERNEL_SILENT)
 			return true;
 	}
 	return false;
 }
 
-int status_settle(struct kernel *kernel, struct group_view *view)
+int status_settle(struct kernel *kernel, struct group_state *state)
 {
-	for (unsigned int ms = 0; ms < KERNEL_SILENT && has_fresh_suspect(view); ms += LOOK_MS) {
+	for (unsigned int ms = 0; ms < KERNEL_SILENT && has_fresh_suspect(state); ms += LOOK_MS) {
 		poll(NULL, 0, LOOK_MS);
-		if (view_get(kernel, view->id, view))
+		if (view_get(kernel, state->id, state))
 			return -1;
 	}
 	return 0;
 }
 
 /* Have members not been heard for a while? @text names them. */
-static bool silent_members(const struct group_view *view, char *text)
+static bool silent_members(const struct group_state *state, char *text)
 {
-	const struct member_view *member;
+	const struct group_member *member;
 	unsigned int i, n = 0;
 	size_t at = 0;
 
-	for (i = 0; i < view->n_members && at < TEXT_SIZE; i++) {
-		member = &view->members[i];
-		if (member->id == view->self || !is_missing(view, member))
+	for (i = 0; i < state->n_members && at < TEXT_SIZE; i++) {
+		member = &state->members[i];
+		if (member->id == state->self || !is_missing(state, member))
 			continue;
 		at += snprintf(text + at, TEXT_SIZE - at, "%s%u",
 			       n++ ? ", " : "not up: member ", member->id);
@@ -57,17 +56,18 @@ static bool silent_members(const struct group_view *view, char *text)
 	return n;
 }
 
-static bool stopped_consumer(const struct group_view *view, char *text)
+static bool stopped_consumer(const struct group_state *state, char *text)
 {
-	const struct consumer_view *consumer;
+	const struct group_consumer *consumer;
 	unsigned int i;
 
-	for (i = 0; i < view->n_consumers; i++) {
-		consumer = &view->consumers[i];
-		if (!consumer->stopped.known && !consumer->stalled.known)
+	for (i = 0; i < state->n_consumers; i++) {
+		consumer = &state->consumers[i];
+		if (!consumer->has[PAXOS_A_CONSUMER_STOPPED] &&
+		    !consumer->has[PAXOS_A_CONSUMER_STALLED])
 			continue;
 		snprintf(text, TEXT_SIZE, "%s has %s", consumer->name,
-			 consumer->stopped.known ? "stopped" : "stalled");
+			 consumer->has[PAXOS_A_CONSUMER_STOPPED] ? "stopped" : "stalled");
 		return true;
 	}
 	return false;
@@ -76,40 +76,41 @@ static bool stopped_consumer(const struct group_view *view, char *text)
 /* Find the worst problem. False: nothing is wrong. */
 static bool is_wrong(const struct group_view *view, char text[TEXT_SIZE])
 {
+	const struct group_state *state = &view->state;
 	unsigned int i;
 
-	if (!standing_is_member(view_standing(view)))
-		return *view_reason(view, text);
-	if (view->diverged.known) {
+	if (!standing_is_member(standing_of(state)))
+		return *view_agent_reason(view, text);
+	if (state->has[PAXOS_A_DIVERGED]) {
 		snprintf(text, TEXT_SIZE, "divergence at slot %" PRIu64
-			 ": see paxosctl(8), DIVERGENCE", view->diverged.value);
+			 ": see paxosctl(8), DIVERGENCE", state->diverged);
 		return true;
 	}
-	for (i = 0; i < view->n_members; i++)
-		if (view->members[i].lacks.known) {
+	for (i = 0; i < state->n_members; i++)
+		if (state->members[i].has[PAXOS_A_MEMBER_LACKS]) {
 			snprintf(text, TEXT_SIZE,
 				 "member %u has lost votes, or a copy of it runs: see paxosctl status",
-				 view->members[i].id);
+				 state->members[i].id);
 			return true;
 		}
-	if ((!view_disk_is_only_slow(view) && *view_reason(view, text)) ||
-	    *view_other_key(view, text) || stopped_consumer(view, text) ||
-	    silent_members(view, text))
+	if ((!view_disk_is_only_slow(view) && *view_agent_reason(view, text)) ||
+	    *view_other_key(state, text) || stopped_consumer(state, text) ||
+	    silent_members(state, text))
 		return true;
-	if (view->state != PAXOS_NL_STATE_RUNNING || !view->leader)
-		snprintf(text, TEXT_SIZE, "%s", view->leader ?
+	if (state->state != PAXOS_NL_STATE_RUNNING || !state->leader)
+		snprintf(text, TEXT_SIZE, "%s", state->leader ?
 			 "this member does not take part" :
 			 "no leader is known here");
-	else if (view->missing[0])
+	else if (state->missing[0])
 		snprintf(text, TEXT_SIZE, "no snapshots: '%s' is not loaded",
-			 view->missing);
-	else if (view->unsaved.known)
+			 state->missing);
+	else if (state->has[PAXOS_A_UNSAVED])
 		snprintf(text, TEXT_SIZE,
 			 "the log cannot be trimmed: see the agent's log");
-	else if (view->space_held.known)
+	else if (state->has[PAXOS_A_SPACE_HELD])
 		snprintf(text, TEXT_SIZE, "member %" PRIu64
 			 " lacks slots that will be deleted from the log",
-			 view->space_held.value);
+			 state->numbers[PAXOS_A_SPACE_HELD]);
 	else if (view->warnings.health.blocked)
 		snprintf(text, TEXT_SIZE, "this host cannot commit");
 	else if (view->warnings.silent)
@@ -143,19 +144,19 @@ static void add_warnings(char line[LINE_SIZE],
 			add_problem(line, list->warnings[i].text);
 }
 
-static void add_links(char line[LINE_SIZE], const struct group_view *view)
+static void add_links(char line[LINE_SIZE], const struct group_state *state)
 {
-	char text[TEXT_SIZE];
+	char text[TEXT_SIZE], name[ADDRESS_NAME_SIZE];
 	unsigned int i;
 
-	for (i = 0; i < view->n_members; i++) {
-		const struct member_view *member = &view->members[i];
+	for (i = 0; i < state->n_members; i++) {
+		const struct group_member *member = &state->members[i];
 		const unsigned int link = view_lost_link(member);
 
 		if (!link)
 			continue;
 		snprintf(text, sizeof(text), "link %u to member %u (%s) is down",
-			 link, member->id, view_link_address(member, link));
+			 link, member->id, view_address(member, link, name));
 		add_problem(line, text);
 	}
 }
@@ -169,7 +170,7 @@ static bool find_problems(const struct group_view *view, char line[LINE_SIZE])
 	add_warnings(line, &view->warnings.list, true);
 	if (is_wrong(view, text))
 		add_problem(line, text);
-	add_links(line, view);
+	add_links(line, &view->state);
 	add_warnings(line, &view->warnings.list, false);
 	if (!line[0] && warnings_degraded(&view->warnings))
 		add_problem(line, warnings_second_host(&view->warnings) ?:
@@ -179,24 +180,25 @@ static bool find_problems(const struct group_view *view, char line[LINE_SIZE])
 
 static int check_group(const struct group_view *view)
 {
-	const bool no_quorum = view_no_quorum(view);
+	const struct group_state *state = &view->state;
+	const bool no_quorum = standing_no_quorum(state);
 	char text[LINE_SIZE];
 	const bool wrong = find_problems(view, text) || no_quorum;
 
 	if (print_json) {
 		json_put_object(NULL);
-		json_number("group", view->id);
+		json_number("group", state->id);
 		json_put_string("check", no_quorum ? "no quorum" :
 					 wrong ? "wrong" : "fine");
 		json_maybe_string("reason", wrong ? text : NULL);
 		warnings_json(&view->warnings);
 		json_end();
 	} else if (wrong) {
-		print("group %u: %s\n", view->id, text);
+		print("group %u: %s\n", state->id, text);
 	} else {
-		print("group %u: fine: leader %u, %" PRIu64 " of %u up\n",
-		      view->id, view->leader, view->up.value,
-		      view_voters(view));
+		print("group %u: fine: leader %u, %u of %u up\n",
+		      state->id, state->leader, state->up,
+		      view_voters(state));
 	}
 	return no_quorum ? EXIT_NO_QUORUM : wrong ? EXIT_ERROR : EXIT_FINE;
 }

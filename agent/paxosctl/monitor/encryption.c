@@ -14,12 +14,12 @@ static bool all_have(const struct group_view *view, uint8_t mode)
 {
 	const struct progress *agent = &view->progress;
 
-	if (view->encryption.value != mode)
+	if (view->state.encryption != mode)
 		return false;
 	if (agent->knows_encryption)
 		return agent->encryption.mode == mode;
 	/* An agent that does not answer may be an older one, which never encrypts. */
-	return !view->agent.value || mode == PAXOS_NL_ENCRYPTION_NO;
+	return !view->state.agent || mode == PAXOS_NL_ENCRYPTION_NO;
 }
 
 const char *encryption_summary(const struct group_view *view)
@@ -28,24 +28,25 @@ const char *encryption_summary(const struct group_view *view)
 		return "encrypted";
 	if (all_have(view, PAXOS_NL_ENCRYPTION_NO))
 		return "not encrypted";
-	if (view->encryption.value == PAXOS_NL_ENCRYPTION_YES && !view->progress.knows_encryption)
+	if (view->state.encryption == PAXOS_NL_ENCRYPTION_YES && !view->progress.knows_encryption)
 		return "datagrams encrypted";
 	return "partly encrypted";
 }
 
 void encryption_print(const struct group_view *view)
 {
+	const struct group_state *state = &view->state;
 	const struct progress *agent = &view->progress;
 	const uint64_t plain = agent->knows_encryption ? agent->encryption.plain : 0;
 	const char *before = plain & (plain - 1) ? "; members" : "; member";
 	unsigned int id;
 
-	if (agent->knows_encryption && agent->encryption.mode != view->encryption.value) {
+	if (agent->knows_encryption && agent->encryption.mode != state->encryption) {
 		print("  encryption: %s in the kernel, but %s in the agent: reload paxosd\n",
-		      mode_name(view->encryption.value), mode_name(agent->encryption.mode));
+		      mode_name(state->encryption), mode_name(agent->encryption.mode));
 		return;
 	}
-	if (view->encryption.value != PAXOS_NL_ENCRYPTION_SEND)
+	if (state->encryption != PAXOS_NL_ENCRYPTION_SEND)
 		return;
 	print("  encryption: this host encrypts what it sends, and still accepts plain traffic");
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++) {
@@ -62,8 +63,8 @@ void encryption_json(const struct group_view *view)
 	const struct progress *agent = &view->progress;
 
 	json_bool("encrypted", all_have(view, PAXOS_NL_ENCRYPTION_YES));
-	json_bool("kernel_can_encrypt", view->encryption.known);
-	json_put_string("kernel_encryption", mode_name(view->encryption.value));
+	json_bool("kernel_can_encrypt", view->state.has[PAXOS_A_ENCRYPTION]);
+	json_put_string("kernel_encryption", mode_name(view->state.encryption));
 	if (!agent->knows_encryption) {
 		json_put_null("agent_encryption");
 		json_put_null("plain_members");

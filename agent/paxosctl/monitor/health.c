@@ -28,17 +28,18 @@ static const char *health_problem(const struct health *health)
 static void json_health(const struct health *health, bool well)
 {
 	const struct group_view *view = &health->view;
+	const struct group_state *state = &view->state;
 	const struct outcome *outcome = &health->outcome;
 
 	json_put_object(NULL);
-	json_number("group", view->id);
+	json_number("group", state->id);
 	json_bool("healthy", well);
 	json_put_string("outcome", name_outcome(outcome->outcome));
 	json_maybe_string("reason", health_problem(health));
-	json_maybe("leader", unless_zero(view->leader));
-	json_number("voters", view_voters(view));
-	json_maybe("up", view->up);
-	json_number("needed", view_needed(view));
+	json_maybe("leader", unless_zero(state->leader));
+	json_number("voters", view_voters(state));
+	json_maybe("up", REPORTED(state, PAXOS_A_UP));
+	json_number("needed", standing_needed(state));
 	json_maybe("slot", outcome->slot);
 	json_number("total_ns", health->total);
 	json_maybe("netlink_ns", health->netlink);
@@ -62,19 +63,20 @@ static void print_stage(const char *name, struct maybe ns)
 int health_print(const struct health *health)
 {
 	const struct group_view *view = &health->view;
+	const struct group_state *state = &view->state;
 	const struct outcome *outcome = &health->outcome;
 	const bool well = !health_problem(health);
 	char reason[VIEW_REASON_SIZE];
 	const bool waits = !view->warnings.health.n_faults && !view_disk_is_only_slow(view) &&
-			   *view_reason(view, reason);
+			   *view_agent_reason(view, reason);
 	const bool degraded = waits || warnings_degraded(&view->warnings) ||
-			      view->up.value < view_voters(view);
+			      state->up < view_voters(state);
 	char text[DURATION_SIZE];
 
 	if (print_json) {
 		json_health(health, well);
 	} else if (outcome->outcome == PAXOS_NL_OUTCOME_CHOSEN) {
-		print("group %u: %s: slot %" PRIu64 " in %s", view->id,
+		print("group %u: %s: slot %" PRIu64 " in %s", state->id,
 		      !well ? "unhealthy" : degraded ? "degraded" : "fine",
 		      outcome->slot.value,
 		      print_duration(text, health->total));
@@ -84,12 +86,12 @@ int health_print(const struct health *health)
 		print_stage("chosen", outcome->chosen);
 		print_stage("delivered", outcome->delivered);
 		print_stage("told", outcome->elapsed);
-		print("; leader %u, %" PRIu64 " of %u up\n", view->leader,
-		      view->up.value, view_voters(view));
+		print("; leader %u, %u of %u up\n", state->leader,
+		      state->up, view_voters(state));
 		if (waits)
 			print("  cause: %s\n", reason);
 	} else {
-		print("group %u: %s: %s, after %s\n", view->id,
+		print("group %u: %s: %s, after %s\n", state->id,
 		      name_outcome(outcome->outcome), outcome->reason,
 		      print_duration(text, health->total));
 	}
@@ -111,7 +113,7 @@ static int measure_netlink(struct kernel *kernel, uint32_t group,
 
 	for (i = 0; i < 3; i++) {
 		began = clock_ns(CLOCK_MONOTONIC);
-		if (view_get(kernel, group, &health->view))
+		if (view_get(kernel, group, &health->view.state))
 			return -1;
 		took = clock_ns(CLOCK_MONOTONIC) - began;
 		if (!health->netlink.known || took < health->netlink.value)
@@ -127,10 +129,10 @@ static int mute(struct kernel *kernel, struct health *health)
 	const struct failure failure = *kernel_failure(kernel);
 
 	if (failure.error != EUNATCH ||
-	    view_get(kernel, health->view.id, &health->view))
+	    view_get(kernel, health->view.state.id, &health->view.state))
 		return -1;
 	outcome->outcome = PAXOS_NL_OUTCOME_NOT_CHOSEN;
-	if (!*view_reason(&health->view, outcome->reason))
+	if (!*view_reason(&health->view.state, outcome->reason))
 		snprintf(outcome->reason, sizeof(outcome->reason), "%s",
 			 failure.sentence);
 	return 0;
@@ -139,7 +141,6 @@ static int mute(struct kernel *kernel, struct health *health)
 static int examine(struct kernel *kernel, uint32_t group, uint32_t timeout,
 		   struct health *health)
 {
-	struct warnings warnings;
 	uint64_t began;
 	int refused;
 
@@ -150,12 +151,8 @@ static int examine(struct kernel *kernel, uint32_t group, uint32_t timeout,
 				  &health->outcome);
 	health->total = clock_ns(CLOCK_MONOTONIC) - began;
 	/* The agent comes first: if writing the no-op has ended it, the kernel then says why. */
-	warnings_get(group, timeout, &warnings);
-	if (refused ? mute(kernel, health) :
-		      view_get(kernel, group, &health->view))
-		return -1;
-	health->view.warnings = warnings;
-	return 0;
+	warnings_get(group, timeout, &health->view.warnings);
+	return refused ? mute(kernel, health) : view_get(kernel, group, &health->view.state);
 }
 
 int run_health(const struct arguments *arguments)

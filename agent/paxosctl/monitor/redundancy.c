@@ -29,7 +29,7 @@ static const char *objection(const struct group_view *view, unsigned int id)
 			return NULL;
 		if (!health->should_survive)
 			return "the group needs every voter";
-		if (id == view->leader && health->survives > 0 && !health->n_faults)
+		if (id == view->state.leader && health->survives > 0 && !health->n_faults)
 			return "it leads, and no successor is certain: run paxosctl transfer first";
 		return health->n_faults ? health->causes[0].text :
 					  "too few of the other voters are known to work";
@@ -42,12 +42,12 @@ static bool can_stop(const struct group_view *view, unsigned int id)
 	const char *reason = objection(view, id);
 
 	if (!print_json) {
-		print("group %u: member %u %s%s\n", view->id, id,
+		print("group %u: member %u %s%s\n", view->state.id, id,
 		      reason ? "must not stop: " : "can stop", reason ?: "");
 		return !reason;
 	}
 	json_put_object(NULL);
-	json_number("group", view->id);
+	json_number("group", view->state.id);
 	json_number("member", id);
 	json_bool("can_stop", !reason);
 	json_maybe_string("reason", reason);
@@ -69,7 +69,7 @@ int status_can_stop(const struct arguments *arguments, const struct views *views
 	if (views->n > 1 && parse_number(who, 1, PAXOS_NL_MEMBERS_MAX, &number))
 		return wrong(arguments, "ids differ between groups: choose one with --group");
 	for (unsigned int i = 0; i < views->n; i++)
-		if (host_find(arguments, views->views[i].id, who, 0, &id) ||
+		if (host_find(arguments, views->views[i].state.id, who, 0, &id) ||
 		    !can_stop(&views->views[i], id))
 			result = EXIT_ERROR;
 	return result;

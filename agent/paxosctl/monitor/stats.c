@@ -174,7 +174,7 @@ static int print_all(struct kernel *kernel, struct statistics *statistics)
 	if (result)
 		return result;
 	for (i = 0; i < views.n && !result; i++)
-		result = print_group(kernel, statistics, views.views[i].id);
+		result = print_group(kernel, statistics, views.views[i].state.id);
 	views_free(&views);
 	return result ? result : print_group(kernel, statistics, 0);
 }

@@ -9,10 +9,10 @@ void status_print_json(const struct group_view *view);
 
 #define KERNEL_SILENT	1000	/* ms; probed four times a second */
 /*
- * check.c: two lost heartbeats can make a healthy member a suspect. Update @view until that member
+ * check.c: two lost heartbeats can make a healthy member a suspect. Update @state until that member
  * is heard, or has been silent for KERNEL_SILENT. Returns as view_get() does.
  */
-int status_settle(struct kernel *kernel, struct group_view *view);
+int status_settle(struct kernel *kernel, struct group_state *state);
 /*
  * check.c: one line per group; 0: all is well, 1: something is wrong, 2: no
  * quorum.

@@ -32,7 +32,7 @@ static int look(struct kernel *kernel, uint32_t group,
 		struct top_sample *sample)
 {
 	sample->at = clock_ns(CLOCK_MONOTONIC);
-	if (view_get(kernel, group, &sample->view) ||
+	if (view_get(kernel, group, &sample->view.state) ||
 	    stats_get(kernel, group, &sample->stats))
 		return -1;
 	warnings_get(group, WARNINGS_GLANCE, &sample->view.warnings);
@@ -152,7 +152,7 @@ static void print_look_json(const struct top_sample *first,
 	unsigned int i;
 
 	json_put_object(NULL);
-	json_number("group", now->view.id);
+	json_number("group", now->view.state.id);
 	json_number("interval_ms", (now->at - before->at) / 1000000);
 	json_put_object("per_second");
 	for (i = 0; i < RATES; i++)
@@ -316,7 +316,7 @@ int run_top(const struct arguments *arguments)
 		result = terminal ? on_terminal(&top) : print_looks(&top);
 	if (result < 0)
 		result = view_complain(arguments, top.kernel, top.group);
-	else if (!result && view_no_quorum(&top.now.view))
+	else if (!result && standing_no_quorum(&top.now.view.state))
 		result = EXIT_NO_QUORUM;
 	kernel_close(top.kernel);
 	return result;

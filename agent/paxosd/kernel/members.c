@@ -58,17 +58,6 @@ bool members_lost_self(const struct group_state *state)
 	return state->removed && state->epoch >= state->generation;
 }
 
-const struct group_member *members_find(const struct group_state *state,
-					uint8_t id)
-{
-	unsigned int i;
-
-	for (i = 0; i < state->n_members; i++)
-		if (state->members[i].id == id)
-			return &state->members[i];
-	return NULL;
-}
-
 bool members_same_host(const union address *a, const union address *b)
 {
 	union address same_port = *a;

@@ -38,9 +38,6 @@ bool members_follow(struct members *members, const struct config *config,
  */
 void members_agent(const struct config *config, uint8_t id,
 		   const union address *kernel, union address *agent);
-/* Member @id of @state, or NULL. */
-const struct group_member *members_find(const struct group_state *state,
-					uint8_t id);
 /* Do the addresses differ in their ports at most? */
 bool members_same_host(const union address *a, const union address *b);
 /* How far this host's agent is from its kernel, in ports. */

@@ -285,20 +285,9 @@ static uint64_t former_members(const struct recovery *recovery)
 	       recovery->survivor.configuration.learners;
 }
 
-static const struct group_member *
-member_of(const struct recovery *recovery, uint8_t id)
-{
-	unsigned int i;
-
-	for (i = 0; i < recovery->state.n_members; i++)
-		if (recovery->state.members[i].id == id)
-			return &recovery->state.members[i];
-	return NULL;
-}
-
 static void report_member(const struct recovery *recovery, uint8_t id)
 {
-	const struct group_member *member = member_of(recovery, id);
+	const struct group_member *member = members_find(&recovery->state, id);
 	const uint32_t heard = recovery->state.heard[id];
 	char name[ADDRESS_NAME_SIZE] = "-";
 	unsigned int i;

@@ -66,6 +66,7 @@ static struct nl_msg *group_message(uint8_t wait, uint8_t up, uint8_t leader)
 	nla_put_u8(message, PAXOS_A_WAIT, wait);
 	nla_put_u8(message, PAXOS_A_LEADER, leader);
 	nla_put_u64(message, PAXOS_A_BALLOT, leader ? 3 << 8 | leader : 0);
+	nla_put_u32(message, PAXOS_A_EPOCH, 1);
 	nla_put_u8(message, PAXOS_A_Q1, 2);
 	nla_put_u8(message, PAXOS_A_Q2, 2);
 	nla_put_u64(message, PAXOS_A_COMMIT, 42);
@@ -83,10 +84,10 @@ static struct nl_msg *group_message(uint8_t wait, uint8_t up, uint8_t leader)
 static void status_is_a_table(void **state)
 {
 	struct nl_msg *message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);
-	struct group_view view;
+	struct group_view view = { 0 };
 
 	(void)state;
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	assert_string_equal(output(),
 "group 7: leader 1, ballot 3.1, commit 42, quorum 2 of 3, sync, not encrypted\n"
@@ -115,7 +116,7 @@ static void status_says_what_is_encrypted(void **state)
 		{ 0, 2, "partly encrypted\n  encryption: no in the kernel, but yes in the agent",
 		  "\"encrypted\":false" },
 	};
-	struct group_view view;
+	struct group_view view = { 0 };
 	struct nl_msg *message;
 	unsigned int i;
 
@@ -124,8 +125,8 @@ static void status_says_what_is_encrypted(void **state)
 		message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);
 		if (cases[i].kernel >= 0)
 			nla_put_u8(message, PAXOS_A_ENCRYPTION, cases[i].kernel);
-		assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
-		view.agent.value = cases[i].agent != -2;
+		assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
+		view.state.agent = cases[i].agent != -2;
 		view.progress.knows_encryption = cases[i].agent >= 0;
 		view.progress.encryption.mode = cases[i].agent;
 		view.progress.encryption.plain = 5;
@@ -164,7 +165,7 @@ static void status_says_why_it_waits(void **state)
 		{ 99, 2, 1, "a reason that this paxosctl does not know: 99" },
 	};
 	char reason[VIEW_REASON_SIZE];
-	struct group_view view;
+	struct group_view view = { 0 };
 	struct nl_msg *message;
 	unsigned int i;
 
@@ -172,8 +173,8 @@ static void status_says_why_it_waits(void **state)
 	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		message = group_message(cases[i].wait, cases[i].up,
 					cases[i].leader);
-		assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
-		view_reason(&view, reason);
+		assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
+		view_reason(&view.state, reason);
 		assert_int_equal(!*reason, !*cases[i].reason);
 		assert_memory_equal(reason, cases[i].reason,
 				    strlen(cases[i].reason));
@@ -199,7 +200,7 @@ static void a_check_is_a_line_and_a_status(void **state)
 	};
 	const struct command command = { .name = "status" };
 	const struct arguments arguments = { .command = &command };
-	struct group_view view;
+	struct group_view view = { 0 };
 	struct views views = { .n = 1, .views = &view };
 	struct nl_msg *message;
 	unsigned int i;
@@ -208,7 +209,7 @@ static void a_check_is_a_line_and_a_status(void **state)
 	for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		message = group_message(cases[i].wait, cases[i].up,
 					cases[i].leader);
-		assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+		assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 		assert_int_equal(status_check(&arguments, &views),
 				 cases[i].status);
 		assert_memory_equal(output(), cases[i].line,
@@ -217,11 +218,11 @@ static void a_check_is_a_line_and_a_status(void **state)
 	}
 	/* the member that was down is heard again */
 	message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
-	view.n_members = 3;
-	view.members[2].up.value = 1;
-	view.members[2].heard.value = 10;
-	view.members[2].suspected.value = 0;
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
+	view.state.n_members = 3;
+	view.state.members[2].up = 1;
+	view.state.members[2].numbers[PAXOS_A_MEMBER_HEARD] = 10;
+	view.state.members[2].numbers[PAXOS_A_MEMBER_SUSPECTED] = 0;
 	assert_int_equal(status_check(&arguments, &views), EXIT_FINE);
 	assert_string_equal(output(), "group 7: fine: leader 1, 2 of 3 up\n");
 	nlmsg_free(message);
@@ -233,20 +234,20 @@ static void a_check_is_a_line_and_a_status(void **state)
 static void status_shows_a_transfer(void **state)
 {
 	struct nl_msg *message = group_message(PAXOS_NL_WAIT_BEHIND, 2, 1);
-	struct group_view view;
+	struct group_view view = { 0 };
 	const char *text;
 
 	(void)state;
 	nla_put_u8(message, PAXOS_A_FROM, 3);
 	nla_put_u64(message, PAXOS_A_GOAL, 40000);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	text = output();
 	assert_non_null(strstr(text, "  waits: behind: "));
 	assert_non_null(strstr(text,
 		"\n  transfers from member 3: slot 42 of 40000\n"));
-	view.durability = PAXOS_NL_DURABILITY_MEMORY;
-	view.from.known = false;
+	view.state.durability = PAXOS_NL_DURABILITY_MEMORY;
+	view.state.has[PAXOS_A_FROM] = false;
 	status_print(&view);
 	text = output();
 	assert_null(strstr(text, "transfers"));
@@ -269,7 +270,7 @@ static void put_consumer(struct nl_msg *message, const char *name,
 static void status_shows_who_applies(void **state)
 {
 	struct nl_msg *message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);
-	struct group_view view;
+	struct group_view view = { 0 };
 	const char *text;
 
 	(void)state;
@@ -277,7 +278,7 @@ static void status_shows_who_applies(void **state)
 	put_consumer(message, "fifteen-letters", 12, PAXOS_A_CONSUMER_STALLED,
 		     4200);
 	put_consumer(message, "late", 3, PAXOS_A_CONSUMER_STOPPED, ESTALE);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	text = output();
 	assert_non_null(strstr(text, "\n"
@@ -296,21 +297,21 @@ static void status_shows_who_applies(void **state)
 
 	message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);
 	nla_put(message, PAXOS_A_CONSUMER, 0, NULL);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), -1);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), -1);
 	nlmsg_free(message);
 }
 
 static void status_shows_the_log(void **state)
 {
 	struct nl_msg *message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);
-	struct group_view view;
+	struct group_view view = { 0 };
 	const char *text;
 
 	(void)state;
 	nla_put_u64(message, PAXOS_A_SPACE_USED, 13 << 20);
 	nla_put_u64(message, PAXOS_A_SPACE, 16 << 20);
 	nla_put_u64(message, PAXOS_A_SPACE_FIRST, 7);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	text = output();
 	assert_non_null(strstr(text,
@@ -318,8 +319,8 @@ static void status_shows_the_log(void **state)
 	assert_null(strstr(text, "will be deleted"));
 	nla_put_u64(message, PAXOS_A_SPACE_GOES, 20);
 	nla_put_u8(message, PAXOS_A_SPACE_HELD, 3);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
-	view.space.known = false;
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
+	view.state.has[PAXOS_A_SPACE] = false;
 	status_print(&view);
 	text = output();
 	assert_non_null(strstr(text, "\n  log: 13.0 MiB, from slot 7 on\n"));
@@ -328,14 +329,14 @@ static void status_shows_the_log(void **state)
 	assert_null(strstr(text, "snapshot at"));
 	nla_put_u64(message, PAXOS_A_SNAPSHOT, 19);
 	nla_put_u8(message, PAXOS_A_UNSAVED, 1);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	text = output();
 	assert_non_null(strstr(text, "from slot 7 on; snapshot at slot 19\n"));
 	assert_non_null(strstr(text, "it cannot be trimmed: no newer snapshot"));
 	assert_null(strstr(text, "modprobe"));
 	nla_put_string(message, PAXOS_A_MISSING, "kv");
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	assert_non_null(strstr(output(), "\n  'kv' does not have the group open"));
 	status_print_json(&view);
@@ -344,7 +345,7 @@ static void status_shows_the_log(void **state)
 
 	message = group_message(PAXOS_NL_WAIT_BEHIND, 2, 1);
 	nla_put_u64(message, PAXOS_A_TRIMMED, 100);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	text = output();
 	assert_non_null(strstr(text, "lacks slot 43, and the others' logs begin at slot 100"));
@@ -365,25 +366,25 @@ static void put_other_key(struct nl_msg *message, uint8_t id)
 static void status_names_another_key(void **state)
 {
 	struct nl_msg *message = group_message(PAXOS_NL_WAIT_LEADER, 1, 0);
-	struct group_view view;
+	struct group_view view = { 0 };
 	const char *text;
 
 	(void)state;
 	put_other_key(message, 5);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	assert_non_null(strstr(output(), "no leader is known; member 5 may have another Key or Cluster than this host: "));
 	put_other_key(message, 6);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print_json(&view);
 	text = output();
 	assert_non_null(strstr(text, "; members 5, 6 may have another Key"));
 	assert_non_null(strstr(text, "\"other_key_ms\":250"));
 	assert_non_null(strstr(text, "\"other_key_ms\":null"));
 	/* even if the others can decide without them */
-	view.wait = PAXOS_NL_WAIT_NONE;
-	view.leader = 1;
-	view.up.value = 2;
+	view.state.wait = PAXOS_NL_WAIT_NONE;
+	view.state.leader = 1;
+	view.state.up = 2;
 	status_print(&view);
 	text = output();
 	assert_null(strstr(text, "waits"));
@@ -406,24 +407,24 @@ static void put_compared(struct nl_msg *message, uint8_t id, uint64_t differs)
 static void status_shows_a_divergence(void **state)
 {
 	struct nl_msg *message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);
-	struct group_view view;
+	struct group_view view = { 0 };
 	const char *text;
 
 	(void)state;
 	put_compared(message, 5, 0);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	assert_null(strstr(output(), "divergence"));
 	put_compared(message, 6, 41);
 	nla_put_u64(message, PAXOS_A_DIVERGED, 40);
 	nla_put_u64(message, PAXOS_A_CHECKSUM, 0xabc);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	assert_non_null(strstr(output(),
 		"  divergence at slot 40: members 2 and 6 differ: see"));
 	put_compared(message, 1, 40);
 	nla_put_u8(message, PAXOS_A_HALTED, 1);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print(&view);
 	assert_non_null(strstr(
 		output(),
@@ -440,11 +441,11 @@ static void status_shows_a_divergence(void **state)
 static void status_as_json_has_what_is_not_known_as_null(void **state)
 {
 	struct nl_msg *message = group_message(PAXOS_NL_WAIT_NONE, 2, 1);
-	struct group_view view;
+	struct group_view view = { 0 };
 	const char *json;
 
 	(void)state;
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
 	status_print_json(&view);
 	json = output();
 	assert_non_null(strstr(json,
@@ -462,17 +463,17 @@ static void status_as_json_has_what_is_not_known_as_null(void **state)
 static void a_short_attribute_is_not_read_beyond_its_end(void **state)
 {
 	struct nl_msg *message = new_message(PAXOS_CMD_GROUP_GET);
-	struct group_view view;
+	struct group_view view = { 0 };
 
 	(void)state;
 	nla_put_u32(message, PAXOS_A_GROUP, GROUP);
 	nla_put_u8(message, PAXOS_A_BALLOT, 1);
 	nla_put(message, PAXOS_A_COMMIT, 3, "abc");
 	nla_put_u8(message, PAXOS_A_CLUSTER, 1);
-	assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
-	assert_int_equal(view.ballot.value, 1);
-	assert_false(view.commit.known);
-	assert_string_equal(view.cluster, "");
+	assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
+	assert_int_equal(view.state.ballot, 1);
+	assert_false(view.state.has[PAXOS_A_COMMIT]);
+	assert_int_equal(view.state.cluster[0], 0);
 	nlmsg_free(message);
 }
 
@@ -614,7 +615,7 @@ static void a_proposal_that_fails_is_explained(void **state)
 		  { .up = { true, 0 }, .needed = { true, 2 } },
 		  false, false, "waiting to be added" },
 	};
-	struct group_view view;
+	struct group_view view = { 0 };
 	struct nl_msg *message;
 	struct outcome outcome;
 	unsigned int i;
@@ -624,10 +625,10 @@ static void a_proposal_that_fails_is_explained(void **state)
 		message = group_message(cases[i].wait, 2, cases[i].leader);
 		nla_put_u32(message, PAXOS_A_EPOCH, cases[i].epoch);
 		nla_put_u8(message, PAXOS_A_REMOVED, cases[i].removed);
-		assert_int_equal(view_parse(nlmsg_hdr(message), &view), 0);
-		view.commit.value = 0;	/* or it would be catching up */
+		assert_int_equal(view_parse(nlmsg_hdr(message), &view.state), 0);
+		view.state.commit = 0;	/* or it would be catching up */
 		outcome = cases[i].outcome;
-		outcome_explain(&outcome, &view);
+		outcome_explain(&outcome, &view.state);
 		assert_int_equal(outcome.no_quorum, cases[i].no_quorum);
 		assert_int_equal(outcome.removed, cases[i].removed);
 		assert_memory_equal(outcome.reason, cases[i].reason,
@@ -639,7 +640,7 @@ static void a_proposal_that_fails_is_explained(void **state)
 static void health_is_a_line(void **state)
 {
 	struct health health = {
-		.view = { .id = 7, .leader = 2, .up = { true, 3 } },
+		.view.state = { .id = 7, .leader = 2, .up = 3 },
 		.outcome = {
 			.outcome = PAXOS_NL_OUTCOME_CHOSEN,
 			.slot = { true, 12 },

@@ -10,16 +10,19 @@
 #include "test.h"
 
 /* Member 1 of three has just started. */
-static const struct group_view started = {
+static const struct group_view started = { .state = {
 	.id = 7,
 	.self = 1,
 	.state = PAXOS_NL_STATE_RUNNING,
 	.wait = PAXOS_NL_WAIT_WITNESS,
-	.epoch = { true, 2 },
-	.up = { true, 1 },
+	.epoch = 2,
+	.up = 1,
+	.q1 = 2,
+	.q2 = 2,
+	.voters = 7,
 	.n_members = 3,
 	.members = { { .id = 1 }, { .id = 2 }, { .id = 3 } },
-};
+} };
 
 static void check_says(struct group_view *view, int status, const char *text)
 {
@@ -35,11 +38,11 @@ static void a_starting_member_needs_a_prepare_quorum(void **state)
 
 	(void)state;
 	check_says(&view, EXIT_NO_QUORUM, "no quorum: 1 of 3, 2 needed");
-	view.up.value = 2;
+	view.state.up = 2;
 	check_says(&view, EXIT_ERROR, "waiting for the others to answer");
-	view.leader = 2;
-	view.q1.value = 3;
-	view.q2.value = 1;
+	view.state.leader = 2;
+	view.state.q1 = 3;
+	view.state.q2 = 1;
 	check_says(&view, EXIT_NO_QUORUM, "no quorum: 2 of 3, 3 needed");
 }
 
@@ -48,11 +51,11 @@ static void a_host_that_catches_up_is_not_called_removed(void **state)
 	struct group_view view = started;
 
 	(void)state;
-	view.self = 4;
+	view.state.self = 4;
 	check_says(&view, EXIT_ERROR, "this host is joining");
-	view.wait = PAXOS_NL_WAIT_MEMBER;
+	view.state.wait = PAXOS_NL_WAIT_MEMBER;
 	check_says(&view, EXIT_ERROR, "this host is joining");
-	view.removed.value = 1;
+	view.state.removed = 1;
 	check_says(&view, EXIT_ERROR, "this host was removed");
 }
 
@@ -62,8 +65,8 @@ static void a_host_without_its_memory_is_told_how_to_return(void **state)
 	struct group_view view = started;
 
 	(void)state;
-	view.state = PAXOS_NL_STATE_STOPPED;
-	view.wait = PAXOS_NL_WAIT_MEMORY;
+	view.state.state = PAXOS_NL_STATE_STOPPED;
+	view.state.wait = PAXOS_NL_WAIT_MEMORY;
 	check_says(&view, EXIT_ERROR, "With AutoReplace it returns by itself");
 	check_says(&view, EXIT_ERROR, "otherwise run paxosd setup");
 }
@@ -73,7 +76,7 @@ static void warnings_hide_no_other_problem(void **state)
 	struct group_view view = started;
 
 	(void)state;
-	view.wait = PAXOS_NL_WAIT_QUORUM;
+	view.state.wait = PAXOS_NL_WAIT_QUORUM;
 	view.warnings.list = (struct control_warnings){
 		.n = 2,
 		.warnings = { { .text = "soon" }, { .critical = 1, .text = "now" } },
