@@ -121,9 +121,15 @@ static void say_path(const struct group_state *state, char *reason)
 		 n > 1 ? "s" : "", n ? ids : "?", n > 1 ? "" : "s");
 }
 
-unsigned int view_lost_link(const struct group_member *member)
+bool view_lost_link(const struct group_member *member, char text[VIEW_REASON_SIZE])
 {
-	return member->links_up == 1 ? 2 : member->links_up == 2 ? 1 : 0;
+	const unsigned int link = member->links_up == 1 ? 2 : member->links_up == 2 ? 1 : 0;
+	char name[ADDRESS_NAME_SIZE];
+
+	if (link)
+		snprintf(text, VIEW_REASON_SIZE, "link %u to member %u (%s) is down", link,
+			 member->id, view_address(member, link, name));
+	return link;
 }
 
 const char *view_address(const struct group_member *member, unsigned int link,

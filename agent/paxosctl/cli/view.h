@@ -58,8 +58,8 @@ const char *view_reason(const struct group_state *state,
 const char *view_agent_reason(const struct group_view *view, char reason[VIEW_REASON_SIZE]);
 /* That reason is the disk, but the agent, which compares it with the others, finds no stall. */
 bool view_disk_is_only_slow(const struct group_view *view);
-/* The member's link, 1 or 2, that is down while the other is up; or 0. */
-unsigned int view_lost_link(const struct group_member *member);
+/* Is one of the member's links down while the other is up? Then @text says which. */
+bool view_lost_link(const struct group_member *member, char text[VIEW_REASON_SIZE]);
 /* Its address on @link, or "". */
 const char *view_address(const struct group_member *member, unsigned int link,
 			 char name[ADDRESS_NAME_SIZE]);

@@ -3,7 +3,6 @@
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <string.h>
 #include "leader.h"
 #include "paxosctl/cli/names.h"
 #include "paxosctl/cli/subcommands.h"

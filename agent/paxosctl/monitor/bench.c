@@ -65,12 +65,9 @@ static int read_plan(const struct arguments *arguments, struct plan *plan)
 /* Leave most of the group's window and memory to others. */
 static uint64_t parallel_allowed(const struct plan *plan, const struct group_state *state)
 {
-	uint64_t parallel = plan->parallel, bytes = FLIGHT_BYTES;
+	const uint64_t bytes = MIN(FLIGHT_BYTES, state->numbers[PAXOS_A_BYTES] / 4);
+	uint64_t parallel = MIN(plan->parallel, state->window / 4);
 
-	if (state->has[PAXOS_A_WINDOW])
-		parallel = MIN(parallel, state->window / 4);
-	if (state->has[PAXOS_A_BYTES])
-		bytes = MIN(bytes, state->numbers[PAXOS_A_BYTES] / 4);
 	parallel = MIN(parallel, bytes / (plan->size + OVERHEAD));
 	return MAX(parallel, 1);
 }

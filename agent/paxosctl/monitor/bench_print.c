@@ -2,6 +2,7 @@
 /* bench: the results, as a table or as JSON. */
 #include <inttypes.h>
 #include "bench.h"
+#include "paxosctl/cli/names.h"
 #include "paxosctl/cli/view.h"
 
 /* @least: with fewer samples, it would only repeat the maximum. */
@@ -31,11 +32,6 @@ static double rate(const struct measurement *row)
 	return row->done * 1e9 / (row->elapsed ?: 1);
 }
 
-static const char *durability(const struct group_state *state)
-{
-	return state->durability == PAXOS_NL_DURABILITY_MEMORY ? "memory" : "sync";
-}
-
 static void row_json(const struct bench *bench, const struct group_state *state,
 		     const struct measurement *row)
 {
@@ -47,7 +43,7 @@ static void row_json(const struct bench *bench, const struct group_state *state,
 	json_maybe("leader", unless_zero(row->leader));
 	json_maybe_bool("leads", (struct maybe){ row->leader, row->leader == state->self });
 	json_number("voters", view_voters(state));
-	json_put_string("durability", durability(state));
+	json_put_string("durability", name_durability(state->durability));
 	json_put_string("operation", bench_operation(row));
 	json_number("size", bench->value.length);
 	json_number("parallel", row->parallel);
@@ -107,8 +103,8 @@ void bench_print(const struct bench *bench, const struct group_state *state,
 	}
 	print("group %u: ", state->id);
 	print_role(state, rows, n);
-	print("; voters %u, %s, %zu-byte values\n", view_voters(state), durability(state),
-	      bench->value.length);
+	print("; voters %u, %s, %zu-byte values\n", view_voters(state),
+	      name_durability(state->durability), bench->value.length);
 	table_titles(&table, "OP|PARALLEL|COUNT|RATE/S");
 	for (i = 0; i < PERCENTILES; i++)
 		table_cell(&table, "%s", percentiles[i].heading);

@@ -144,23 +144,6 @@ static void add_warnings(char line[LINE_SIZE],
 			add_problem(line, list->warnings[i].text);
 }
 
-static void add_links(char line[LINE_SIZE], const struct group_state *state)
-{
-	char text[TEXT_SIZE], name[ADDRESS_NAME_SIZE];
-	unsigned int i;
-
-	for (i = 0; i < state->n_members; i++) {
-		const struct group_member *member = &state->members[i];
-		const unsigned int link = view_lost_link(member);
-
-		if (!link)
-			continue;
-		snprintf(text, sizeof(text), "link %u to member %u (%s) is down",
-			 link, member->id, view_address(member, link, name));
-		add_problem(line, text);
-	}
-}
-
 /* A warning may last for weeks, so it must not hide any other problem. */
 static bool find_problems(const struct group_view *view, char line[LINE_SIZE])
 {
@@ -170,7 +153,9 @@ static bool find_problems(const struct group_view *view, char line[LINE_SIZE])
 	add_warnings(line, &view->warnings.list, true);
 	if (is_wrong(view, text))
 		add_problem(line, text);
-	add_links(line, &view->state);
+	for (unsigned int i = 0; i < view->state.n_members; i++)
+		if (view_lost_link(&view->state.members[i], text))
+			add_problem(line, text);
 	add_warnings(line, &view->warnings.list, false);
 	if (!line[0] && warnings_degraded(&view->warnings))
 		add_problem(line, warnings_second_host(&view->warnings) ?:

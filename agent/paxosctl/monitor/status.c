@@ -148,12 +148,10 @@ static bool has_links(const struct group_state *state)
 	return false;
 }
 
-static bool has_generations(const struct group_state *state)
+static bool any_member_has(const struct group_state *state, int type)
 {
-	unsigned int i;
-
-	for (i = 0; i < state->n_members; i++)
-		if (state->members[i].generation)
+	for (unsigned int i = 0; i < state->n_members; i++)
+		if (state->members[i].numbers[type])
 			return true;
 	return false;
 }
@@ -164,7 +162,7 @@ static void print_members(const struct group_state *state, const char *indent)
 	const bool disk = state->durability != PAXOS_NL_DURABILITY_MEMORY;
 	const bool builds = builds_differ(state);
 	const bool links = has_links(state);
-	const bool generations = has_generations(state);
+	const bool generations = any_member_has(state, PAXOS_A_MEMBER_GENERATION);
 	struct table table = {
 		.columns = 8 + disk + generations + builds + 2 * links,
 		.right = 0xe1,
@@ -305,31 +303,6 @@ static void print_paths(const struct group_state *state)
 	}
 }
 
-static bool any_link_is_up(const struct group_state *state)
-{
-	unsigned int i;
-
-	for (i = 0; i < state->n_members; i++)
-		if (state->members[i].links_up)
-			return true;
-	return false;
-}
-
-static void print_links(const struct group_state *state)
-{
-	char name[ADDRESS_NAME_SIZE];
-	unsigned int i;
-
-	for (i = 0; i < state->n_members; i++) {
-		const struct group_member *member = &state->members[i];
-		const unsigned int link = view_lost_link(member);
-
-		if (link)
-			print("  link %u to member %u (%s) is down\n", link,
-			      member->id, view_address(member, link, name));
-	}
-}
-
 /* Members that cannot read the log any more since the group uses what is new. */
 static void print_too_old(const struct group_state *state)
 {
@@ -403,11 +376,13 @@ void status_print(const struct group_view *view)
 	status_print_redundancy(view);
 	encryption_print(view);
 	print_transfer(view);
-	if (state->has[PAXOS_A_AWAY] && !any_link_is_up(state))
+	if (state->has[PAXOS_A_AWAY] && !any_member_has(state, PAXOS_A_MEMBER_LINKS_UP))
 		print("  this host no longer has the address of member %u (ip address), and cannot reach any member from its other addresses\n",
 		      state->self);
 	print_space(state);
-	print_links(state);
+	for (unsigned int i = 0; i < state->n_members; i++)
+		if (view_lost_link(&state->members[i], reason))
+			print("  %s\n", reason);
 	print_paths(state);
 	print_forgotten(state);
 	print_too_old(state);
@@ -483,6 +458,15 @@ static void json_consumer(const struct group_state *state,
 	json_end();
 }
 
+void status_json_space(const struct group_state *state)
+{
+	json_maybe("log_bytes", REPORTED(state, PAXOS_A_SPACE_USED));
+	json_maybe("log_space", REPORTED(state, PAXOS_A_SPACE));
+	json_maybe("log_first", REPORTED(state, PAXOS_A_SPACE_FIRST));
+	json_maybe("log_goes", REPORTED(state, PAXOS_A_SPACE_GOES));
+	json_maybe("log_held_by", REPORTED(state, PAXOS_A_SPACE_HELD));
+}
+
 void status_print_json(const struct group_view *view)
 {
 	const struct group_state *state = &view->state;
@@ -518,11 +502,7 @@ void status_print_json(const struct group_view *view)
 	json_maybe("stalled_ms", REPORTED(state, PAXOS_A_STALLED));
 	json_maybe("transfer_from", REPORTED(state, PAXOS_A_FROM));
 	json_maybe("transfer_goal", REPORTED(state, PAXOS_A_GOAL));
-	json_maybe("log_bytes", REPORTED(state, PAXOS_A_SPACE_USED));
-	json_maybe("log_space", REPORTED(state, PAXOS_A_SPACE));
-	json_maybe("log_first", REPORTED(state, PAXOS_A_SPACE_FIRST));
-	json_maybe("log_goes", REPORTED(state, PAXOS_A_SPACE_GOES));
-	json_maybe("log_held_by", REPORTED(state, PAXOS_A_SPACE_HELD));
+	status_json_space(state);
 	json_maybe("snapshot", REPORTED(state, PAXOS_A_SNAPSHOT));
 	json_bool("log_unsaved", state->has[PAXOS_A_UNSAVED]);
 	json_maybe_string("snapshot_lacks", state->missing);

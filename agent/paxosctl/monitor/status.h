@@ -6,6 +6,8 @@
 
 void status_print(const struct group_view *view);
 void status_print_json(const struct group_view *view);
+/* Its keys about the size of the log. */
+void status_json_space(const struct group_state *state);
 
 #define KERNEL_SILENT	1000	/* ms; probed four times a second */
 /*

@@ -2,10 +2,12 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 #include "paxosctl/cli/names.h"
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/log/log.h"
+#include "status.h"
 #include "watch.h"
 
 const struct option_spec watch_options[] = {
@@ -14,45 +16,40 @@ const struct option_spec watch_options[] = {
 	OPTION_END
 };
 
-static unsigned int member_of(struct nlattr *nest)
+/* An event has some of the attributes of a group's state, and one member at most. */
+static unsigned int member_of(const struct group_state *event)
 {
-	struct nlattr *attrs[PAXOS_A_MEMBER_MAX + 1];
-
-	if (!nest || nla_parse_nested(attrs, PAXOS_A_MEMBER_MAX, nest, NULL))
-		return 0;
-	return kernel_number(attrs[PAXOS_A_MEMBER_ID]).value;
+	return event->n_members ? event->members[0].id : 0;
 }
 
 int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 {
-	struct nlattr *attrs[PAXOS_A_MAX + 1];
-	unsigned int leader, member, self, up, needed;
-	uint64_t stalled;
 	char word[DURATION_SIZE > BALLOT_SIZE ? DURATION_SIZE : BALLOT_SIZE];
+	struct group_state event;
+	unsigned int member, needed;
 
-	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_EVENT])
+	group_decode(&event, message);
+	if (!event.has[PAXOS_A_EVENT])
 		return -1;
-	leader = kernel_number(attrs[PAXOS_A_LEADER]).value;
-	member = member_of(attrs[PAXOS_A_MEMBER]);
-	up = kernel_number(attrs[PAXOS_A_UP]).value;
-	needed = kernel_number(attrs[PAXOS_A_NEEDED]).value;
-	switch (kernel_number(attrs[PAXOS_A_EVENT]).value) {
+	member = member_of(&event);
+	needed = event.numbers[PAXOS_A_NEEDED];
+	switch (event.numbers[PAXOS_A_EVENT]) {
 	case PAXOS_NL_EVENT_LEADER:
-		print_ballot(word, kernel_number(attrs[PAXOS_A_BALLOT]).value);
-		if (leader)
+		print_ballot(word, event.numbers[PAXOS_A_BALLOT]);
+		if (event.leader)
 			snprintf(text, EVENT_SIZE, "leader %u, ballot %s",
-				 leader, word);
+				 event.leader, word);
 		else
 			snprintf(text, EVENT_SIZE, "no leader, ballot %s",
 				 word);
 		break;
 	case PAXOS_NL_EVENT_QUORUM_LOST:
 		snprintf(text, EVENT_SIZE, "quorum lost: %u up, %u needed",
-			 up, needed);
+			 event.up, needed);
 		break;
 	case PAXOS_NL_EVENT_QUORUM_REGAINED:
 		snprintf(text, EVENT_SIZE, "quorum regained: %u up, %u needed",
-			 up, needed);
+			 event.up, needed);
 		break;
 	case PAXOS_NL_EVENT_MEMBER_UP:
 		snprintf(text, EVENT_SIZE, "member %u up", member);
@@ -68,10 +65,9 @@ int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 			 "the agent detached; this member cannot vote");
 		break;
 	case PAXOS_NL_EVENT_STALLED:
-		stalled = kernel_number(attrs[PAXOS_A_STALLED]).value;
 		snprintf(text, EVENT_SIZE,
 			 "the disk stalls: the oldest record has waited %s",
-			 print_duration(word, stalled * 1000000));
+			 print_duration(word, event.stalled * 1000000ULL));
 		break;
 	case PAXOS_NL_EVENT_RESUMED:
 		snprintf(text, EVENT_SIZE, "the disk resumed");
@@ -79,31 +75,29 @@ int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 	case PAXOS_NL_EVENT_BEHIND:
 		snprintf(text, EVENT_SIZE,
 			 "behind: the others no longer hold slot %" PRIu64,
-			 kernel_number(attrs[PAXOS_A_SLOT]).value);
+			 event.numbers[PAXOS_A_SLOT]);
 		break;
 	case PAXOS_NL_EVENT_EPOCH:
 		snprintf(text, EVENT_SIZE, "epoch %u, after slot %" PRIu64,
-			 (unsigned int)kernel_number(attrs[PAXOS_A_EPOCH]).value,
-			 kernel_number(attrs[PAXOS_A_SLOT]).value);
+			 event.epoch,
+			 event.numbers[PAXOS_A_SLOT]);
 		break;
 	case PAXOS_NL_EVENT_SPACE:
 		snprintf(text, EVENT_SIZE,
 			 "the log nears its limit: when it is full, slots up to %" PRIu64
 			 " will be deleted, and member %" PRIu64 " does not have them",
-			 kernel_number(attrs[PAXOS_A_SPACE_GOES]).value,
-			 kernel_number(attrs[PAXOS_A_SPACE_HELD]).value);
+			 event.numbers[PAXOS_A_SPACE_GOES],
+			 event.numbers[PAXOS_A_SPACE_HELD]);
 		break;
 	case PAXOS_NL_EVENT_DIVERGED:
-		self = kernel_number(attrs[PAXOS_A_SELF]).value;
 		snprintf(text, EVENT_SIZE, "divergence at slot %" PRIu64
 			 ": members %u and %u differ",
-			 kernel_number(attrs[PAXOS_A_SLOT]).value,
-			 self < member ? self : member,
-			 self < member ? member : self);
+			 event.numbers[PAXOS_A_SLOT],
+			 MIN(event.self, member), MAX(event.self, member));
 		break;
 	case PAXOS_NL_EVENT_HALTED:
 		snprintf(text, EVENT_SIZE,
-			 kernel_number(attrs[PAXOS_A_HALTED]).value ?
+			 event.numbers[PAXOS_A_HALTED] ?
 			 "this log differs from a majority's: nothing is applied here" :
 			 "values are applied here again");
 		break;
@@ -125,49 +119,40 @@ int event_words(struct nlmsghdr *message, char text[EVENT_SIZE])
 		break;
 	default:
 		snprintf(text, EVENT_SIZE, "event %u, unknown to this paxosctl",
-			 (unsigned int)kernel_number(attrs[PAXOS_A_EVENT]).value);
+			 (unsigned int)event.numbers[PAXOS_A_EVENT]);
 	}
 	return 0;
 }
 
-static void json_event(struct nlattr **attrs, const struct timespec *now)
+static void json_if_reported(const char *name, const struct group_state *event, int type)
+{
+	if (event->has[type])
+		json_number(name, event->numbers[type]);
+}
+
+static void json_event(const struct group_state *event, const struct timespec *now)
 {
 	char ballot[BALLOT_SIZE];
-	unsigned int member = member_of(attrs[PAXOS_A_MEMBER]);
 
 	json_put_object(NULL);
 	json_number("time_ms", now->tv_sec * 1000ULL + now->tv_nsec / 1000000);
-	json_maybe("group", kernel_number(attrs[PAXOS_A_GROUP]));
-	json_put_string("event", name_event(kernel_number(attrs[PAXOS_A_EVENT]).value));
-	if (attrs[PAXOS_A_LEADER])
-		json_number("leader", kernel_number(attrs[PAXOS_A_LEADER]).value);
-	if (attrs[PAXOS_A_BALLOT])
-		json_put_string("ballot",
-				print_ballot(ballot,
-					     kernel_number(attrs[PAXOS_A_BALLOT]).value));
-	if (attrs[PAXOS_A_EPOCH])
-		json_number("epoch", kernel_number(attrs[PAXOS_A_EPOCH]).value);
-	if (attrs[PAXOS_A_SLOT])
-		json_number("slot", kernel_number(attrs[PAXOS_A_SLOT]).value);
-	if (attrs[PAXOS_A_UP])
-		json_number("up", kernel_number(attrs[PAXOS_A_UP]).value);
-	if (attrs[PAXOS_A_NEEDED])
-		json_number("needed", kernel_number(attrs[PAXOS_A_NEEDED]).value);
-	if (attrs[PAXOS_A_STALLED])
-		json_number("stalled_ms", kernel_number(attrs[PAXOS_A_STALLED]).value);
-	if (member)
-		json_number("member", member);
-	if (attrs[PAXOS_A_SELF])
-		json_number("self", kernel_number(attrs[PAXOS_A_SELF]).value);
-	if (attrs[PAXOS_A_HALTED])
-		json_bool("halted", kernel_number(attrs[PAXOS_A_HALTED]).value);
-	if (attrs[PAXOS_A_SPACE_GOES]) {
-		json_maybe("log_bytes", kernel_number(attrs[PAXOS_A_SPACE_USED]));
-		json_maybe("log_space", kernel_number(attrs[PAXOS_A_SPACE]));
-		json_maybe("log_first", kernel_number(attrs[PAXOS_A_SPACE_FIRST]));
-		json_maybe("log_goes", kernel_number(attrs[PAXOS_A_SPACE_GOES]));
-		json_maybe("log_held_by", kernel_number(attrs[PAXOS_A_SPACE_HELD]));
-	}
+	json_number("group", event->id);
+	json_put_string("event", name_event(event->numbers[PAXOS_A_EVENT]));
+	json_if_reported("leader", event, PAXOS_A_LEADER);
+	if (event->has[PAXOS_A_BALLOT])
+		json_put_string("ballot", print_ballot(ballot, event->ballot));
+	json_if_reported("epoch", event, PAXOS_A_EPOCH);
+	json_if_reported("slot", event, PAXOS_A_SLOT);
+	json_if_reported("up", event, PAXOS_A_UP);
+	json_if_reported("needed", event, PAXOS_A_NEEDED);
+	json_if_reported("stalled_ms", event, PAXOS_A_STALLED);
+	if (member_of(event))
+		json_number("member", member_of(event));
+	json_if_reported("self", event, PAXOS_A_SELF);
+	if (event->has[PAXOS_A_HALTED])
+		json_bool("halted", event->halted);
+	if (event->has[PAXOS_A_SPACE_GOES])
+		status_json_space(event);
 	json_end();
 }
 
@@ -183,18 +168,15 @@ static void print_time(const struct timespec *now)
 
 static int take_event(struct nlmsghdr *message, void *arg)
 {
-	struct nlattr *attrs[PAXOS_A_MAX + 1];
 	struct genlmsghdr *header = nlmsg_data(message);
 	const uint64_t *wanted = arg;
 	char text[EVENT_SIZE];
 	struct timespec now;
 	struct entry entry;
-	uint32_t group;
+	struct group_state event;
 
-	if (kernel_parse(message, attrs) || !attrs[PAXOS_A_GROUP])
-		return 0;
-	group = kernel_number(attrs[PAXOS_A_GROUP]).value;
-	if (*wanted && *wanted != group)
+	group_decode(&event, message);
+	if (!event.id || (*wanted && *wanted != event.id))
 		return 0;
 	clock_gettime(CLOCK_REALTIME, &now);
 	if (header->cmd == PAXOS_CMD_CHOSEN && !entry_parse(message, &entry)) {
@@ -202,16 +184,16 @@ static int take_event(struct nlmsghdr *message, void *arg)
 			entry_print_json(&entry);
 		} else {
 			print_time(&now);
-			print("group %u: slot ", group);
+			print("group %u: slot ", event.id);
 			entry_print(&entry);
 		}
 	} else if (header->cmd == PAXOS_CMD_EVENT &&
 		   !event_words(message, text)) {
 		if (print_json) {
-			json_event(attrs, &now);
+			json_event(&event, &now);
 		} else {
 			print_time(&now);
-			print("group %u: %s\n", group, text);
+			print("group %u: %s\n", event.id, text);
 		}
 	}
 	return 0;
