@@ -40,7 +40,7 @@ static bool reap_is_due(const struct node *node)
 	if (node->creates != node->deletes)
 		return false;
 	if (node->kind == NODE_TTL)
-		return write_time() - (int64_t)node->ttl > node->mtime;
+		return (int64_t)(clock_ms(CLOCK_REALTIME) - node->ttl) > node->mtime;
 	return node->kind == NODE_CONTAINER && node->creates;
 }
 

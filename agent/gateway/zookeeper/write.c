@@ -20,11 +20,6 @@
 /* A terse write gets its data back, which costs more than it saves if there is much. */
 #define TERSE_SIZE 2048
 
-int64_t write_time(void)
-{
-	return clock_ms(CLOCK_REALTIME);
-}
-
 /* @request has left the chain. If it was not @applied, it has not raised the count. */
 static void chain_leave(struct request *request, bool applied)
 {
@@ -133,7 +128,7 @@ static void write_submit(struct request *request)
 	if (request->write.raises && request->write.form == FORM_TERSE)
 		request->write.form = FORM_CHECKED;
 	request->write.turn = chain->turn + chain->length;
-	request->write.time = write_time();
+	request->write.time = clock_ms(CLOCK_REALTIME);
 	plan_write(&txn, request);
 	if (!batch_send(&txn, client->gateway, &request->call, write_answered)) {
 		client_drop(client, DROP_MEMORY);

@@ -37,7 +37,5 @@ static inline bool chain_takes(const struct chain *chain)
 }
 
 void write_start(struct request *request);
-/* The time of day in ms, for ctime and mtime. */
-int64_t write_time(void);
 
 #endif

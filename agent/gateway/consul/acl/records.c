@@ -26,16 +26,11 @@ static size_t cache_size;
 static struct record anonymous = { .create = 1, .mod = 1 }, management = { .create = 1, .mod = 1 };
 static char anonymous_credential[CREDENTIAL_SIZE];
 
-int64_t acl_now(void)
-{
-	return clock_ms(CLOCK_REALTIME);
-}
-
 bool acl_expired(const struct record *record)
 {
 	const json_t *expires = json_object_get(record->json, "Expires");
 
-	return expires && json_integer_value(expires) <= acl_now();
+	return expires && json_integer_value(expires) <= (int64_t)clock_ms(CLOCK_REALTIME);
 }
 
 const struct record *acl_find(const char *kind, const char *id)

@@ -26,8 +26,6 @@ const struct record *acl_policy_named(const char *name);
 const struct record *acl_token_of(const char *credential);
 
 bool acl_expired(const struct record *record);
-/* Milliseconds since 1970. */
-int64_t acl_now(void);
 /* A new reference. NULL if @token is, or without memory. */
 struct rights *acl_rights(const struct record *token);
 

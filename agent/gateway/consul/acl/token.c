@@ -50,7 +50,8 @@ static int64_t parse_expiry(const json_t *given, const struct record *old, struc
 	const char *text = body_text(given, "ExpirationTime", fault);
 	/* Go writes this for a time that is not set. */
 	const bool timed = *text && !layout_after(text, "0001-01-01T");
-	const int64_t at = timed ? time_parse(text, fault) : acl_now() + (ttl + 999999) / 1000000;
+	const int64_t now = clock_ms(CLOCK_REALTIME);
+	const int64_t at = timed ? time_parse(text, fault) : now + (ttl + 999999) / 1000000;
 
 	if (!timed && !ttl)
 		return had;
@@ -59,7 +60,7 @@ static int64_t parse_expiry(const json_t *given, const struct record *old, struc
 	else if (old && at != had)
 		fault_set(fault, 500, "Cannot change expiration time of %s",
 			  record_text(old, "AccessorID"));
-	else if (ttl < 0 || (timed && at <= acl_now()))
+	else if (ttl < 0 || (timed && at <= now))
 		fault_set(fault, 500, "ExpirationTime cannot be before CreateTime");
 	return at;
 }
@@ -174,7 +175,8 @@ static void token_put(struct acl_change *change, json_t *token, const char *id, 
 	catalog_set(&token, "AccessorID", json_string(id));
 	catalog_set(&token, "SecretID", json_string(secret));
 	catalog_set(&token, "CreateTime",
-		    old ? json_incref(record_field(old, "CreateTime")) : time_show(acl_now()));
+		    old ? json_incref(record_field(old, "CreateTime")) :
+			  time_show(clock_ms(CLOCK_REALTIME)));
 	acl_put(change, LAYOUT_TOKEN, id, token, TOKENS_MOST + (old ? 0 : token_sweep(change, id)));
 	/* Also after a token file has made the first one: that file may be removed later. */
 	if (!old)
