@@ -212,3 +212,12 @@ int group_get(struct netlink *netlink, uint32_t group, struct group_state *state
 	while (result == -EAGAIN);
 	return result;
 }
+
+int group_look(uint32_t group, struct group_state *state)
+{
+	struct netlink netlink = { 0 };
+	const int error = netlink_open(&netlink) ?: group_get(&netlink, group, state);
+
+	netlink_close(&netlink);
+	return error;
+}

@@ -172,5 +172,7 @@ void group_decode(struct group_state *state, const struct nlmsghdr *message);
 /* Send the request that was begun, and decode its answer. Returns as netlink_ask(). */
 int group_ask(struct netlink *netlink, struct group_state *state);
 int group_get(struct netlink *netlink, uint32_t group, struct group_state *state);
+/* The same on a socket of its own. */
+int group_look(uint32_t group, struct group_state *state);
 
 #endif

@@ -7,7 +7,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <stddef.h>
 #include <libmnl/libmnl.h>
 #include <linux/genetlink.h>
 #include <linux/paxos.h>

@@ -49,7 +49,6 @@ static const char *applied_name(char name[NAME_SIZE], const char *suffix)
 /* 0, or an errno. */
 static int applied_write(const char *suffix)
 {
-	struct netlink netlink = { 0 };
 	struct group_state state;
 	struct applied applied;
 	char name[NAME_SIZE];
@@ -57,8 +56,7 @@ static int applied_write(const char *suffix)
 
 	/* An outdated record is worse than none. */
 	runtime_remove(applied_name(name, suffix));
-	error = netlink_open(&netlink) ?: group_get(&netlink, process.config.group, &state);
-	netlink_close(&netlink);
+	error = group_look(process.config.group, &state);
 	if (error)
 		return -error;
 	applied_fill(&applied, &process.config, &state);

@@ -11,7 +11,7 @@
 #include "storage/repair/swap.h"
 #include "sync/log_space.h"
 
-void open_wal(void)
+void open_wal_in(int directory)
 {
 	const struct config *config = &process.config;
 	struct wal_identity identity = {
@@ -21,10 +21,15 @@ void open_wal(void)
 	};
 
 	memcpy(identity.cluster, config->cluster, sizeof(identity.cluster));
-	wal_init(&storage.wal, &identity, config->state_directory, storage.state.directory);
+	wal_init(&storage.wal, &identity, config->state_directory, directory);
+	storage.wal.size = log_space_segment(config->log_space);
+}
+
+void open_wal(void)
+{
+	open_wal_in(storage.state.directory);
 	wal_index_init(&storage.index);
 	storage.wal.index = &storage.index;
-	storage.wal.size = log_space_segment(config->log_space);
 }
 
 void open_explain_no_log(void)
@@ -121,12 +126,9 @@ int open_log(void)
 
 static bool kernel_has_started(void)
 {
-	struct netlink netlink = { 0 };
 	struct group_state state;
-	const int error = netlink_open(&netlink) ?: group_get(&netlink, process.config.group, &state);
 
-	netlink_close(&netlink);
-	return !error && state.state != PAXOS_NL_STATE_RESTORING;
+	return !group_look(process.config.group, &state) && state.state != PAXOS_NL_STATE_RESTORING;
 }
 
 enum open_log open_log_to_run(void)

@@ -12,7 +12,9 @@ enum open_log {
 	OPEN_ABANDONED,		/* see storage/evidence.h */
 };
 
-/* Initialize storage.wal and its index, without reading anything. */
+/* Initialize storage.wal, without reading anything. */
+void open_wal_in(int directory);
+/* The same in the state directory, and with the index. */
 void open_wal(void);
 /* Lock the directory, and call open_wal(). */
 int open_directory(void);

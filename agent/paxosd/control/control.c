@@ -88,6 +88,12 @@ int control_wait(uint64_t now)
 	return control.client >= 0 ? control.client : control.listener;
 }
 
+/* A client that cannot take it at once does not get it. */
+static void reply(const void *packet, size_t size)
+{
+	send(control.client, packet, size, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 static void copy_peer(struct control_peer *to, uint8_t id, uint64_t now)
 {
 	const struct detector *detector = &membership.detector;
@@ -121,7 +127,7 @@ static void copy_peer(struct control_peer *to, uint8_t id, uint64_t now)
 					  i) % DETECTOR_WINDOW];
 }
 
-static void answer(uint64_t now)
+static void answer_detector(uint64_t now)
 {
 	static struct control_detector packet;	/* too large for a stack */
 	const uint64_t members = atomic_load(&transport.members);
@@ -138,10 +144,8 @@ static void answer(uint64_t now)
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (id != process.config.self && members >> (id - 1) & 1)
 			copy_peer(&packet.peers[packet.n++], id, now / 1000);
-	/* A client that cannot take it at once does not get it. */
-	send(control.client, &packet,
-	     offsetof(struct control_detector, peers) +
-	     packet.n * sizeof(packet.peers[0]), MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, offsetof(struct control_detector, peers) +
+		       packet.n * sizeof(packet.peers[0]));
 }
 
 bool control_trusts(int client)
@@ -157,7 +161,6 @@ static void answer_snapshot(bool take)
 {
 	static struct control_snapshot packet;	/* too large for a stack */
 	struct snapshots *snapshots = &replica.snapshots;
-	const int client = control.client;
 
 	memset(&packet, 0, sizeof(packet));
 	packet.version = CONTROL_VERSION;
@@ -167,7 +170,7 @@ static void answer_snapshot(bool take)
 	if (take && process.config.durability == PAXOS_NL_DURABILITY_MEMORY)
 		snprintf(packet.error, sizeof(packet.error),
 			 "there are no snapshots with Durability = memory");
-	else if (take && control_trusts(client))
+	else if (take && control_trusts(control.client))
 		snapshots->asked++;
 	else
 		packet.refused = take;
@@ -182,7 +185,7 @@ static void answer_snapshot(bool take)
 	pthread_mutex_unlock(&snapshots->lock);
 	if (packet.asked != packet.done)
 		quiet_tell(false);
-	send(client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, sizeof(packet));
 }
 
 static void answer_keys(void)
@@ -205,8 +208,7 @@ static void answer_keys(void)
 		member->uses = self ? here.uses : said->host.key;
 		member->also = self ? here.also : said->host.also;
 	}
-	send(control.client, &packet, sizeof(packet),
-	     MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, sizeof(packet));
 }
 
 static void answer_warnings(void)
@@ -214,8 +216,7 @@ static void answer_warnings(void)
 	static struct control_warnings packet;	/* too large for a stack */
 
 	warnings_list(&packet);
-	send(control.client, &packet, sizeof(packet),
-	     MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, sizeof(packet));
 }
 
 static void answer_health(void)
@@ -223,7 +224,7 @@ static void answer_health(void)
 	static struct control_health packet;	/* too large for a stack */
 
 	if (health_answer(&packet))
-		send(control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
+		reply(&packet, sizeof(packet));
 }
 
 static void answer_ram(uint64_t now)
@@ -231,8 +232,7 @@ static void answer_ram(uint64_t now)
 	struct control_ram packet;
 
 	ram_list(now, &packet);
-	send(control.client, &packet, sizeof(packet),
-	     MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, sizeof(packet));
 }
 
 static void answer_progress(void)
@@ -240,8 +240,7 @@ static void answer_progress(void)
 	struct control_progress packet;
 
 	progress_list(&packet);
-	send(control.client, &packet, sizeof(packet),
-	     MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, sizeof(packet));
 }
 
 static void answer_damage(void)
@@ -252,8 +251,7 @@ static void answer_damage(void)
 		.repaired = atomic_load(&storage.disk.repaired),
 	};
 
-	send(control.client, &packet, sizeof(packet),
-	     MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, sizeof(packet));
 }
 
 static void answer_encryption(void)
@@ -261,7 +259,7 @@ static void answer_encryption(void)
 	struct control_encryption packet;
 
 	encryption_list(&packet);
-	send(control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, sizeof(packet));
 }
 
 static void answer_lifecycle(void)
@@ -271,7 +269,7 @@ static void answer_lifecycle(void)
 	pthread_mutex_lock(&lock);
 	packet = shown;
 	pthread_mutex_unlock(&lock);
-	send(control.client, &packet, sizeof(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, sizeof(packet));
 }
 
 static void answer_trust(void)
@@ -287,8 +285,7 @@ static void answer_trust(void)
 		atomic_store(&digests->trust, true);
 		quiet_wake(QUIET_SNAPSHOT);
 	}
-	send(control.client, &packet, sizeof(packet),
-	     MSG_DONTWAIT | MSG_NOSIGNAL);
+	reply(&packet, sizeof(packet));
 }
 
 void control_serve(uint64_t now)
@@ -314,7 +311,7 @@ void control_serve(uint64_t now)
 		if (request.what == CONTROL_DAMAGE)
 			answer_damage();
 		if (request.what == CONTROL_DETECTOR)
-			answer(now);
+			answer_detector(now);
 		if (request.what == CONTROL_GROUP_KEYS)
 			answer_keys();
 		if (request.what == CONTROL_WARNINGS)

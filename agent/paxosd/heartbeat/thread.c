@@ -362,6 +362,14 @@ static void take_keys(struct heart *heart)
 	heart->keys = keys_of(&process.config);
 }
 
+static int open_socket(struct netlink *netlink)
+{
+	if (!netlink_open(netlink))
+		return 0;
+	agent_fail("%s", netlink->error);
+	return -1;
+}
+
 static int prepare(struct heart *heart)
 {
 	const struct config *config = &process.config;
@@ -379,9 +387,9 @@ static int prepare(struct heart *heart)
 		return -1;
 	}
 	if (election_driver_open(&heart->driver) ||
-	    replacement_driver_open(&heart->replacement) ||
-	    level_driver_open(&heart->level))
+	    open_socket(&heart->replacement.netlink) || open_socket(&heart->level.netlink))
 		return -1;
+	heart->replacement.replacement.by_hand = !config->auto_replace;
 	heart->next = agent_now();
 	detector_init(&membership.detector, &settings, heart->next / NS_PER_US);
 	set_timer(heart);
@@ -589,8 +597,8 @@ void *heart_run(void *unused __attribute__((unused)))
 	health_stop();
 	if (!atomic_load(&process.has_failed) || atomic_load(&storage.fatal_error))
 		heart_tell(&heart, ~0ULL, ELECTION_BEAT);
-	level_driver_close(&heart.level);
-	replacement_driver_close(&heart.replacement);
+	netlink_close(&heart.level.netlink);
+	netlink_close(&heart.replacement.netlink);
 	election_driver_close(&heart.driver);
 	pollset_reset(&heart.pollset);
 	close(heart.timer);

@@ -27,8 +27,6 @@ struct group_peer {
 };
 
 /* Results are 0 or a negative errno, with netlink->error set. */
-/* Can the module encrypt? 1, 0 or a negative errno. No group has to exist. */
-int group_can_encrypt(struct netlink *netlink);
 /* Is the loaded module older than 1.6? @netlink must not be attached. */
 bool group_module_is_outdated(struct netlink *netlink, uint32_t group);
 /* @joins: no configuration names this host yet. */

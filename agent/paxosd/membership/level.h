@@ -20,9 +20,6 @@ struct level_driver {
 	uint64_t next;
 };
 
-/* 0, or -1 and the agent has failed. */
-int level_driver_open(struct level_driver *driver);
-void level_driver_close(struct level_driver *driver);
 /* What to poll for POLLIN, or -1. Then call level_driver_answer(). */
 int level_driver_fd(const struct level_driver *driver);
 void level_driver_answer(struct level_driver *driver);

@@ -86,7 +86,7 @@ static void report(const struct request *request)
 
 	printf("This host will be member %u of cluster %s, and get that one's data.\n", config->self,
 	       wal_cluster_name(cluster, config->cluster));
-	if (switch_look(&state) && state.commit)
+	if (!group_look(process.config.group, &state) && state.commit)
 		printf("Its own state reaches slot %" PRIu64 ". ", state.commit);
 	printf("What only this host has is lost; its files are set aside.\n");
 	if (memcmp(config->cluster, former_config.cluster, PAXOS_CLUSTER_SIZE))

@@ -31,15 +31,6 @@ static int switch_fails(const char *what)
 	return -1;
 }
 
-bool switch_look(struct group_state *state)
-{
-	struct netlink netlink = { 0 };
-	const int error = netlink_open(&netlink) ?: group_get(&netlink, process.config.group, state);
-
-	netlink_close(&netlink);
-	return !error;
-}
-
 int switch_check(const struct request *request)
 {
 	struct netlink netlink = { 0 };
@@ -61,7 +52,7 @@ enum switch_part switch_part(void)
 	static struct group_state state;	/* too large for a stack */
 	unsigned int i, others = 0;
 
-	if (!switch_look(&state) || state.state != PAXOS_NL_STATE_RUNNING)
+	if (group_look(process.config.group, &state) || state.state != PAXOS_NL_STATE_RUNNING)
 		return PART_NONE;
 	for (i = 0; i < state.n_members; i++)
 		others += state.members[i].id != state.self && state.members[i].up &&

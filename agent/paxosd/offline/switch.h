@@ -18,8 +18,6 @@ struct group_state;
 struct request;
 struct wal_recovery;
 
-/* Does the kernel have the group? */
-bool switch_look(struct group_state *state);
 
 /* What this host is to a quorum of other hosts that its kernel hears. */
 enum switch_part { PART_NONE, PART_NEEDED, PART_SPARE };

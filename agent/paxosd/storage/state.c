@@ -75,13 +75,6 @@ bool state_has(const struct state *state, const char *name)
 	return !faccessat(state->directory, name, F_OK, 0);
 }
 
-off_t state_size(const struct state *state, const char *name)
-{
-	struct stat status;
-
-	return fstatat(state->directory, name, &status, 0) ? -1 : status.st_size;
-}
-
 bool state_is_at(const struct state *state, const char *path)
 {
 	struct stat held, named;

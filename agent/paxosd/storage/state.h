@@ -42,8 +42,6 @@ int state_prepare(const char *path, char *error, size_t size);
 int state_create_staged(struct state *state, const char *path, char *error, size_t size);
 int state_check_staging(const char *path, char *error, size_t size);
 bool state_has(const struct state *state, const char *name);
-/* -1 with errno. */
-off_t state_size(const struct state *state, const char *name);
 bool state_is_at(const struct state *state, const char *path);
 /* Bytes of its file system, as df(1) counts them. -1: unknown. */
 int state_space(const struct state *state, uint64_t *used, uint64_t *available);

@@ -47,15 +47,12 @@ void serve_fill(struct serve_values *values, struct frame_batch *batch, uint64_t
 int serve_reach(uint8_t id, struct frame_reach *reach)
 {
 	const struct group_member *member;
-	struct netlink netlink = { 0 };
 	struct group_state state;
 	unsigned int i;
-	int error;
 
-	error = netlink_open(&netlink) ?: group_get(&netlink, process.config.group, &state);
-	netlink_close(&netlink);
 	/* Until the witnesses have answered, this member may lack votes itself. */
-	if (error || state.state != PAXOS_NL_STATE_RUNNING || state.untold == ~0ULL)
+	if (group_look(process.config.group, &state) || state.state != PAXOS_NL_STATE_RUNNING ||
+	    state.untold == ~0ULL)
 		return -1;
 	member = members_find(&state, id);
 	if (!member || state.doubles >> (id - 1) & 1)
