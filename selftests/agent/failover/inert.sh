@@ -162,18 +162,8 @@ under_systemd_the_unit_of_a_closed_volume_stands_by_again() {
 	terminate 1
 }
 
-a_copy_is_fine_while_it_waits() {
-	begin_history copy
-	until_true prints_note
-	until_true is_fine 3
-	refused 1 "original's disks" on 3 paxosctl confirm </dev/null
-	on 3 paxosctl confirm --yes
-	lacks dlm/history/mark
-}
-prints_note() { quietly_on 3 paxosctl status | grep 'note: this is a copy'; }
-
 run_tests a_restored_cluster_waits_and_says_why the_kernel_refuses_by_itself \
 	confirm_asks_and_is_refused_while_an_old_member_serves \
 	after_confirm_all_starts_without_fencing_even_in_a_full_store \
 	holders_let_go_when_a_successor_takes_over all_resumes_by_itself \
-	under_systemd_the_unit_of_a_closed_volume_stands_by_again a_copy_is_fine_while_it_waits
+	under_systemd_the_unit_of_a_closed_volume_stands_by_again

@@ -299,7 +299,10 @@ static void copy_leaves_production_alone(const char *command)
 	}
 	UNTIL(!look(NODE(5), "paxosctl status --check")->status);
 	REFUSED(0, "already", 4, "%s --yes%s", command, options);
+	UNTIL(shows(4, "note: this is a copy"));
+	REFUSED(1, "original's disks", 4, "paxosctl confirm");
 	ON(4, "paxosctl confirm --yes");
+	CHECK(lacks(4, "dlm/history/mark"));
 	ON(4, "paxosctl kv put primary test");
 	task_sleep(10 * SECOND);
 	check_fine();
