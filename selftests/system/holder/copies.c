@@ -25,9 +25,8 @@ void copies_check(const struct service *service)
 	const struct node *first = NULL;
 	unsigned int n = 0;
 
-	/* The administrator may have confirmed a restore too early. */
 	for_each_node(node)
-		if (!node->former && apps_count(service, node))
+		if (apps_count(service, node))
 			running[n++] = node;
 	if (n < 2)
 		return;

@@ -4,7 +4,9 @@
 #include <string.h>
 #include <sys/param.h>
 #include "machine/tree.h"
+#include "machine/network.h"
 #include "service.h"
+#include "wire.h"
 
 /* Between the last sign of trouble and the count of a failure. */
 #define AFTERMATH (30 * SECOND)
@@ -78,9 +80,13 @@ void service_write(struct service *service, struct node *node)
 	char text[600], *end = stpcpy(text, service->parts);
 	unsigned int i;
 
+	if (service->address) {
+		end += sprintf(end, "Address = %s/%d\n", service->address, NETWORK_PREFIX);
+		wire_watch(service->address, service->lease * SECOND);
+	}
 	for (i = 0; i < service->n_apps; i++)
 		end += sprintf(end, "Unit = %s\n", service->apps[i].name);
-	if (service->checked)
+	if (service->checked && service->n_apps)
 		end += sprintf(end, "Check = probe %d\n", (int)(service - services));
 	sprintf(end, "Lease = %us\nKillAfter = %us\n%s", service->lease, service->kill_after, service->lines);
 	tree_write(node->host, service->path, text);
@@ -108,10 +114,14 @@ bool service_runs_on(const struct service *service, struct node *node)
 
 struct node *service_host(const struct service *service)
 {
+	const struct host *sender = service->address ? wire_sender(service->address) : NULL;
 	struct node *node;
 
 	for_each_member(node)
 		if (apps_count(service, node))
+			return node;
+	for_each_member(node)
+		if (node->host == sender)
 			return node;
 	return NULL;
 }
@@ -134,9 +144,15 @@ static void app_draw(struct app *app, struct step *step)
 	app->unit.restart = pick(step, 2) ? 100 * MILLISECOND : 0;
 }
 
+unsigned int service_pick_units(struct step *step, const struct service *service)
+{
+	return service->address && !pick(step, 3) ? 0 : 1 + pick(step, APPS_MAX);
+}
+
 static bool services_draw(struct step *step)
 {
 	static const char *const names[] = { "web", "job" };
+	static const char *const addresses[] = { "10.77.200.1", "10.77.200.2" };
 	static const char *const lines[] = { "", "", "StopTimeout = 10s\n", "StartTimeout = 40s\n" };
 	const unsigned int n = pick(step, 4) ? 1 + !pick(step, 4) : 0;
 	struct service *service;
@@ -145,7 +161,8 @@ static bool services_draw(struct step *step)
 	while (n_services < n) {
 		service = service_new(names[n_services]);
 		service->defined = true;
-		service->n_apps = 1 + pick(step, APPS_MAX);
+		service->address = pick(step, 3) ? addresses[n_services - 1] : NULL;
+		service->n_apps = service_pick_units(step, service);
 		service->checked = pick(step, 2);
 		service->lines = lines[pick(step, COUNT(lines))];
 		service->lease = pick(step, 3) ? 5 : 2;
@@ -217,7 +234,9 @@ static bool service_runs(const struct service *service)
 {
 	struct node *node = service_host(service);
 
-	return !service->defined || (node && service_runs_on(service, node));
+	return !service->defined ||
+	       (node && service_runs_on(service, node) &&
+		(!service->address || wire_answerer(service->address) == node->host));
 }
 
 static void services_check(void)
@@ -229,7 +248,7 @@ static void services_check(void)
 	for_each_service(service)
 		while (!service_runs(service)) {
 			if (!patience_left(&patience))
-				fail("%s does not run again", service->name);
+				fail("%s does not run again, or its client cannot reach it", service->name);
 			for_each_member(node)
 				if (!node->off)
 					services_advise(node, look(node, "paxosctl status --check")->out.text);

@@ -35,7 +35,8 @@ struct app {
 };
 
 /**
- * struct service - its file lists @parts, then @n_apps units, and @lines
+ * struct service - its file lists @parts, @address, @n_apps units, and @lines
+ * @address: NULL: it has none, and at least one unit
  * @daemon: paxos-failover@NAME.service
  * @checked: it has a Check
  * @lease: and @kill_after, are in seconds
@@ -52,7 +53,7 @@ struct service {
 	struct app apps[APPS_MAX];
 	unsigned int n_apps, lease, kill_after;
 	char parts[200];
-	const char *lines;
+	const char *address, *lines;
 	uint64_t longest;
 	bool checked, defined, busy;
 	unsigned int ailments[HOSTS_MAX + 1][AILMENTS];
@@ -70,9 +71,10 @@ struct service *service_new(const char *name);
 void service_write(struct service *service, struct node *node);
 /* Write the file, and enable the daemon. */
 void service_install(struct service *service, struct node *node);
+unsigned int service_pick_units(struct step *step, const struct service *service);
 /* Are all of its units active there? */
 bool service_runs_on(const struct service *service, struct node *node);
-/* A host that has a process of its units, or NULL. */
+/* A host that has a process of its units, or else sends from its address; or NULL. */
 struct node *service_host(const struct service *service);
 /* Its child that has executed no program, or NULL. */
 struct process *service_guard(const struct process *daemon);

@@ -71,7 +71,7 @@ static bool fault_daemon_stopped(struct step *step)
 static bool fault_crash(struct step *step)
 {
 	struct service *service = service_pick(step);
-	const struct app *app = &service->apps[pick(step, service->n_apps)];
+	const struct app *app = &service->apps[pick(step, service->n_apps ?: 1)];
 	struct node *node = service_host(service);
 	struct process *process = node ? unit_main(node, app->name) : NULL;
 
@@ -217,7 +217,7 @@ static bool runbook_change(struct step *step)
 
 	if (!service)
 		return false;
-	service->n_apps = 1 + pick(step, APPS_MAX);
+	service->n_apps = service_pick_units(step, service);
 	service->checked = pick(step, 2);
 	service->lease = 2 + pick(step, 6);
 	service->kill_after = 2 + pick(step, 6);

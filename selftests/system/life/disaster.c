@@ -46,6 +46,14 @@ bool runbook_back_up(struct step *step)
 	return true;
 }
 
+/* "If the old cluster still works, stop its services first." Otherwise the commands must cope. */
+static void old_agent_stop(struct step *step, struct node *node)
+{
+	if (pick(step, 2))
+		holders_disable(node);
+	service_stop(node);
+}
+
 /*
  * Only @first stays a voter. The others are lost, or are off, or keep running without clients.
  * Returns how many are lost.
@@ -72,7 +80,7 @@ static unsigned int cluster_abandon(struct step *step, struct node *first, bool 
 		node->wounded = true;
 		clients_stop(node);
 	}
-	service_stop(first);
+	old_agent_stop(step, first);
 	return lost;
 }
 
@@ -109,7 +117,7 @@ static bool is_former(const struct node *node)
 
 static void former_rejoin(struct step *step, struct node *node, const char *cluster)
 {
-	service_stop(node);
+	old_agent_stop(step, node);
 	insist_on_room(step, node, "paxosctl rejoin --yes -c " CONFIG, cluster);
 	node->former = false;
 	service_start(node);
@@ -152,7 +160,8 @@ static void formers_return(struct step *step)
 	struct node *node;
 
 	faults_suspend();
-	check_fine();
+	for_each_member(node)
+		node_await_vote(node);
 	while ((node = node_pick(step, SPARE, is_former_and_off))) {
 		node_switch_on(node);
 		task_sleep(pick_time(step, 4 * SECOND));
@@ -194,8 +203,8 @@ static void cluster_succeed(struct step *step, struct node *first, unsigned int 
 		node->role = JOINING;
 		former_rejoin(step, node, cluster);
 	}
-	check_fine();
 	cluster_grow(step, lost);
+	check_fine();
 	free(cluster);
 }
 
@@ -210,7 +219,7 @@ bool runbook_restore(struct step *step)
 	const bool keeps = pick(step, 4);
 	unsigned int lost;
 
-	if (settings.voters_min || !backup_provide(step))
+	if (!backup_provide(step))
 		return false;
 	task_sleep(pick_time(step, 4 * SECOND));
 	lost = cluster_abandon(step, node, keeps);
@@ -240,7 +249,7 @@ bool runbook_recover(struct step *step)
 	const char *at;
 	bool damaged;
 
-	if (nodes_count(VOTER) < 2 || settings.voters_min)
+	if (nodes_count(VOTER) < 2)
 		return false;
 	damaged = pick(step, 2) && machine_is_simulated && salvage_prepare(node);
 	task_sleep(pick_time(step, 4 * SECOND));

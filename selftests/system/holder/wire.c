@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * An application on each host keeps trying to send from each floating address, and a client
+ * pings them. No partition separates the client from a host. The judge sees only the frames.
+ */
+
+#include <arpa/inet.h>
+#include <sys/param.h>
+#include "life/admin.h"
+#include "machine/network.h"
+#include "wire.h"
+
+#define ADDRESSES_MAX	2
+#define CLIENT		htonl(10 << 24 | 77 << 16 | 255 << 8 | 1)
+#define TICK		(100 * MILLISECOND)
+/* The client forgets a neighbour that has not answered for so long. */
+#define ARP_LIFETIME	(30 * SECOND)
+/* A new owner has announced the address before it has sent so many frames. */
+#define UNANNOUNCED_MAX	30
+
+/**
+ * struct floating - an address
+ * @lease: the longest so far
+ * @announcers: the hosts that have announced it since another last used it
+ * @unannounced: the frames that another host has sent since then
+ * @neighbour: in the client's ARP cache, as of @confirmed
+ * @answerer: of the last ping
+ */
+static struct floating {
+	const char *text;
+	uint32_t address;
+	uint64_t lease, confirmed;
+	unsigned int announcers, unannounced;
+	struct host *neighbour, *answerer;
+} floatings[ADDRESSES_MAX];
+static unsigned int n_floatings;
+
+#define for_each_floating(floating) \
+	for (floating = floatings; floating < floatings + n_floatings; floating++)
+#define for_each_host(host) for (host = &hosts[1]; host <= &hosts[HOSTS_MAX]; host++)
+
+static struct floating *floating_find(uint32_t address)
+{
+	struct floating *floating;
+
+	for_each_floating(floating)
+		if (floating->address == address)
+			return floating;
+	return NULL;
+}
+
+static bool host_runs(const struct host *host)
+{
+	return host->kernel && host->paused_until <= world_now;
+}
+
+static bool application_sends(struct host *host, const struct floating *floating)
+{
+	struct host *caller = this_host;
+	bool sent;
+
+	this_host = host;
+	sent = host_runs(host) &&
+	       host->kernel->frame_send(&(struct frame){ FRAME_DATAGRAM, floating->address, CLIENT });
+	this_host = caller;
+	return sent;
+}
+
+/* Law 8's exception: "A paused virtual machine" in failover.md. */
+static bool is_excused(const struct host *host, const struct floating *floating)
+{
+	return clock_lost(host, floating->lease * 4 / 5);
+}
+
+/* Whenever one host sends, the applications on all others try, too. */
+static void judge_senders(const struct floating *floating)
+{
+	static bool trying;
+	struct host *other;
+
+	if (trying)
+		return;
+	trying = true;
+	for_each_host(other) {
+		if (other == this_host || !application_sends(other, floating))
+			continue;
+		if (!is_excused(this_host, floating) && !is_excused(other, floating))
+			fail("the address %s has two senders: host%u and host%u", floating->text,
+			     this_host->number, other->number);
+		reached("a host that was frozen sends from an address that has moved");
+	}
+	trying = false;
+}
+
+static void judge_announcements(struct floating *floating, const struct frame *frame)
+{
+	const unsigned int sender = 1 << this_host->number;
+
+	if (frame->kind == FRAME_ARP_REQUEST && frame->to == frame->from) {
+		if (floating->announcers & ~sender)
+			reached("an address moves");
+		floating->announcers |= sender;
+		floating->unannounced = 0;
+	}
+	if (is_excused(this_host, floating))
+		return;
+	floating->announcers &= sender;
+	if (!floating->announcers && ++floating->unannounced > UNANNOUNCED_MAX)
+		fail("host%u uses the address %s, and does not announce it", this_host->number,
+		     floating->text);
+}
+
+static void client_receive(struct floating *floating, const struct frame *frame)
+{
+	if (frame->kind == FRAME_DATAGRAM || one_in(network.loss_one_in))
+		return;
+	floating->confirmed = world_now;
+	*(frame_is_arp(frame) ? &floating->neighbour : &floating->answerer) = this_host;
+}
+
+static void wire_tap(const struct frame *frame)
+{
+	struct floating *floating = floating_find(frame->from);
+
+	if (!floating)
+		return;
+	judge_senders(floating);
+	judge_announcements(floating, frame);
+	client_receive(floating, frame);
+}
+
+static void client_send(struct host *to, const struct frame *frame)
+{
+	if (!host_runs(to) || one_in(network.loss_one_in))
+		return;
+	this_host = to;
+	to->kernel->frame_receive(frame);
+	this_host = NULL;
+}
+
+static void client_ping(struct floating *floating)
+{
+	struct host *host;
+
+	floating->answerer = NULL;
+	if (world_now - floating->confirmed > ARP_LIFETIME)
+		floating->neighbour = NULL;
+	if (!floating->neighbour)
+		for_each_host(host)
+			client_send(host, &(struct frame){ FRAME_ARP_REQUEST, CLIENT, floating->address });
+	if (floating->neighbour)
+		client_send(floating->neighbour, &(struct frame){ FRAME_PING, CLIENT, floating->address });
+}
+
+static struct host *floating_sender(const struct floating *floating)
+{
+	struct host *host;
+
+	for_each_host(host)
+		if (application_sends(host, floating))
+			return host;
+	return NULL;
+}
+
+static void wire_run(void *context)
+{
+	struct floating *floating = context;
+
+	for (;;) {
+		floating_sender(floating);
+		client_ping(floating);
+		task_sleep(TICK);
+	}
+}
+
+void wire_watch(const char *address, uint64_t lease)
+{
+	struct floating *floating = floating_find(inet_addr(address));
+
+	if (floating) {
+		floating->lease = MAX(floating->lease, lease);
+		return;
+	}
+	if (n_floatings == ADDRESSES_MAX)
+		fail("there are more than %d floating addresses", ADDRESSES_MAX);
+	floating = &floatings[n_floatings++];
+	*floating = (struct floating){ address, inet_addr(address), lease };
+	network.tap = wire_tap;
+	task_start(NULL, wire_run, floating);
+}
+
+struct host *wire_answerer(const char *address)
+{
+	struct floating *floating = floating_find(inet_addr(address));
+
+	client_ping(floating);
+	return floating->answerer;
+}
+
+struct host *wire_sender(const char *address)
+{
+	const struct floating *floating = floating_find(inet_addr(address));
+
+	return floating ? floating_sender(floating) : NULL;
+}
+
+static const struct path paths[] = {
+	{ "an address moves" },
+	{ "a host that was frozen sends from an address that has moved" },
+	{ 0 }
+};
+
+HOLDER(.paths = paths)

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A floating address. The judges of the wire watch over each of these. */
+
+#include "holder/service.h"
+#include "holder/wire.h"
+#include "scenario.h"
+
+#define ADDRESS	"10.77.200.1"
+#define BACKUP	"/etc/paxos/backup"
+
+static struct service *web;
+
+static bool answers(unsigned int host)
+{
+	return wire_answerer(ADDRESS) == &hosts[host];
+}
+
+/* Host 1 has the address, host 2 stands by, and host 3 leads. */
+static void start(void)
+{
+	found(3, "");
+	lead(3);
+	web = service_new("web");
+	web->address = ADDRESS;
+	web->n_apps = 0;
+	service_install(web, NODE(1));
+	UNTIL(answers(1));
+	service_install(web, NODE(2));
+	check_fine();
+}
+
+static void isolate(unsigned int host, enum traffic traffic)
+{
+	for (unsigned int other = 1; other <= 3; other++)
+		if (other != host)
+			cut(host, other, traffic);
+}
+
+/* The client's ARP cache would last for 30 s. */
+SCENARIO(an_owner_that_is_cut_off_falls_silent_though_its_daemon_hangs)
+{
+	uint64_t since;
+
+	start();
+	process_signal(unit_main(NODE(1), web->daemon_name), SIGSTOP);
+	isolate(1, TRAFFIC_ALL);
+	since = world_now;
+	UNTIL(answers(2));
+	CHECK(world_now - since < 7 * SECOND);
+	isolate(1, 0);
+	task_sleep(10 * SECOND);
+	CHECK(answers(2));
+}
+
+SCENARIO(a_frozen_owner_sends_for_four_fifths_of_its_lease_at_most)
+{
+	start();
+	/* One that was still announcing would mislead the client. */
+	task_sleep(5 * SECOND);
+	clock_freeze(&hosts[1], 20 * SECOND);
+	isolate(1, TRAFFIC_ALL);
+	task_sleep(20 * SECOND + MILLISECOND);
+	CHECK(answers(2) && wire_sender(ADDRESS) == &hosts[1]);
+	task_sleep(4 * SECOND);
+	CHECK(answers(2) && wire_sender(ADDRESS) == &hosts[2]);
+}
+
+SCENARIO(the_old_cluster_keeps_it_until_a_restore_is_confirmed)
+{
+	start();
+	ON(1, "paxosctl snapshot save " BACKUP);
+	service_stop(NODE(1));
+	ON(1, "paxosctl snapshot restore --yes -c " CONFIG " " BACKUP);
+	service_start(NODE(1));
+	UNTIL(answers(2));
+	task_sleep(20 * SECOND);
+	CHECK(answers(2) && shows(1, "paxosctl confirm"));
+	power_off(2);
+	power_off(3);
+	task_sleep(20 * SECOND);
+	CHECK(!wire_sender(ADDRESS));
+	insist(NULL, NODE(1), "paxosctl confirm --yes");
+	UNTIL(answers(1));
+	power_on(2);
+	power_on(3);
+	UNTIL(is(2, "lifecycle", "stopped") && is(3, "lifecycle", "stopped"));
+	CHECK(answers(1));
+}
