@@ -96,7 +96,7 @@ $(SYSTEM_B)/system $(SYSTEM_B)/scenarios: $(SYSTEM_MACHINE) | $(SYSTEM_IMAGES)
 
 # The same lives with the real kernel: see guest/guest.h.
 SYSTEM_GUEST := $(call fast,$(addprefix $(SYSTEM)/machine/,schedule fiber clock) \
-	$(filter-out %/damage.c,$(wildcard $(SYSTEM)/life/*.c $(SYSTEM)/guest/*.c)))
+	$(filter-out %/damage.c %/revert.c,$(wildcard $(SYSTEM)/life/*.c $(SYSTEM)/guest/*.c)))
 $(SYSTEM_GUEST): MORE_CFLAGS = $(SYSTEM_CFLAGS) -fcf-protection=none
 $(call fast,$(SYSTEM)/life/client): MORE_CFLAGS += -Dmain=client_main -Wno-missing-prototypes
 $(B)/net/life: $(SYSTEM_GUEST) $(call fast,$(LINEAR_SOURCES) $(LIB))

@@ -28,7 +28,7 @@ static void daemon_says(struct process *process, const char *line)
 	line = strstr(line, "paxos-failover: ") ?: line;
 	journal("%s: %s", service->name, line);
 	if (node->journal)
-		fprintf(node->journal, "%s\n", line);
+		(void)ON_HOST(NULL, fprintf(node->journal, "%s\n", line));
 	paths_hear(line);
 	if (strstr(line, " on this host: ") && strstr(line, ": failure ") &&
 	    (!troubled || troubled + AFTERMATH < world_now))

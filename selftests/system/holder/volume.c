@@ -43,7 +43,7 @@ static void unit_says(struct process *process, const char *line)
 	line = strstr(line, "paxos-dlm: ") ?: line;
 	journal("%s", line);
 	if (node->journal)
-		fprintf(node->journal, "%s\n", line);
+		(void)ON_HOST(NULL, fprintf(node->journal, "%s\n", line));
 	paths_hear(line);
 	snprintf(duty->last_words, sizeof(duty->last_words), "%s", line);
 }

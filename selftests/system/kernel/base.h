@@ -298,10 +298,10 @@ extern struct new_utsname {
 } kernel_name;
 
 #define utsname()		(&kernel_name)
-#define get_random_bytes	draw_bytes
-#define get_random_u32()	((u32)draw(1ULL << 32))
-#define get_random_u64()	((u64)draw(UINT64_MAX))
-#define random_get_entropy()	world_now
+#define get_random_bytes(bytes, size) draw_bytes_from(&this_host->random, bytes, size)
+#define get_random_u32()	((u32)get_random_u64())
+#define get_random_u64()	((u64)draw_from(&this_host->random, UINT64_MAX))
+#define random_get_entropy()	clock_raw(this_host)
 #define wait_for_random_bytes()	0
 
 /* Its entries are sorted by index. */

@@ -10,6 +10,7 @@ int dm_module_init(void);
 
 bool kernel_lacks_cipher;
 struct new_utsname kernel_name;
+static struct notifier_block *fork_notifiers;
 
 static struct module {
 	const char *name, *needs;
@@ -64,11 +65,27 @@ static void kernel_boot(void)
 	module_load(modules);
 }
 
+int register_random_vmfork_notifier(struct notifier_block *block)
+{
+	block->next = fork_notifiers;
+	fork_notifiers = block;
+	return 0;
+}
+
+static void kernel_forked(void)
+{
+	struct notifier_block *block;
+
+	for (block = fork_notifiers; block; block = block->next)
+		block->notifier_call(block, 0, NULL);
+}
+
 const struct kernel kernel = {
 	.boot = kernel_boot,
 	.modprobe = kernel_modprobe,
 	.netlink_socket = netlink_socket,
 	.address_changed = address_changed,
+	.forked = kernel_forked,
 	.frame_send = frame_send,
 	.frame_receive = frame_receive,
 };

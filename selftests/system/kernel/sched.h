@@ -234,5 +234,8 @@ struct notifier_block {
 
 #define register_pm_notifier(block)	((void)(block), 0)
 #define unregister_pm_notifier(block)	((void)(block))
+#define unregister_random_vmfork_notifier(block) ((void)(block))
+
+int register_random_vmfork_notifier(struct notifier_block *block);
 
 #endif

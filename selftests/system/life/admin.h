@@ -70,6 +70,8 @@ void admin_begin(void);
 unsigned int nodes_count(enum role role);
 /* A random one in @role that @fits, or NULL. @fits may be NULL. */
 struct node *node_pick(struct step *step, enum role role, bool (*fits)(const struct node *node));
+/* As an agent has last logged it. */
+bool node_leads(const struct node *node);
 bool node_is_idle(const struct node *node);
 /* Valid until the fourth call after this one. */
 const char *node_address(const struct node *node);
@@ -187,6 +189,17 @@ bool mistake_premature_key(struct step *step);
 
 /* bulk.c */
 bool fault_bulk_writer(struct step *step);
+
+/* revert.c, which a guest lacks, too. Its host must have been revertible since it booted. */
+#pragma weak fault_revert
+#pragma weak fault_running_clone
+struct snapshot *node_snapshot(struct node *node);
+void node_resume(struct node *node, const struct snapshot *snapshot, bool clocks_ran);
+bool fault_revert(struct step *step);
+bool fault_running_clone(struct step *step);
+
+/* faults.c. Cut @host off from all others with a @change of 1, and undo that with -1. */
+void host_isolate(const struct host *host, int change);
 
 /* runbooks.c */
 /* systemctl reload, until it succeeds. */

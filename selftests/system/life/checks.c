@@ -42,7 +42,8 @@ void check_journal(const struct node *node, const char *line)
 		if (strstr(line, never[i]))
 			fail("host%u reports what no fault explains: %s", NUMBER(node), line);
 	for (i = 0; i < COUNT(twins); i++)
-		if (strstr(line, twins[i]) && !cluster_cloned)
+		if (strstr(line, twins[i]) && !cluster_cloned &&
+		    !(node->wounded && node->host->revertible && strstr(line, "was reverted to a snapshot")))
 			fail("host%u reports a clone, but there is none: %s", NUMBER(node), line);
 	/* A join that was cut short leaves files, but no log. */
 	if (strstr(line, " starts over. ") && !node->wounded &&

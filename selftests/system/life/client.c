@@ -85,8 +85,8 @@ static void push(void)
 	ledger_written(number, result->error, result->revision);
 }
 
-/* Enter @item in the ledger, if its claim still holds. It must, @until then. */
-static bool enter(const struct paxos_result *item, uint64_t until)
+/* Enter @item in the ledger, if its claim still holds. It must @until then, unless @boot is reverted. */
+static bool enter(const struct paxos_result *item, uint64_t until, unsigned int boot)
 {
 	const struct paxos_result *result;
 	struct paxos_item items[2];
@@ -98,7 +98,7 @@ static bool enter(const struct paxos_result *item, uint64_t until)
 			    item->revision);
 	items[1] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(key), item->pairs->value, 0);
 	result = transact(items, 2);
-	if (!result->error && !result->succeeded && machine_now() < until &&
+	if (!result->error && !result->succeeded && machine_now() < until && boot == this_host->boots &&
 	    result->revision - item->revision < ERA_SLOTS)
 		fail("host%u loses its claim on an item too early", this_host->number);
 	return !result->error && result->succeeded;
@@ -108,7 +108,7 @@ static bool enter(const struct paxos_result *item, uint64_t until)
 static void use_queue(void)
 {
 	struct paxos_request request = { .op = PAXOS_OP_POP, .key = paxos_string("q"), .ttl = LOCK_TTL };
-	const unsigned int fate = draw(8);
+	const unsigned int fate = draw(8), boot = this_host->boots;
 	struct paxos_result *item;
 	uint64_t until;
 
@@ -119,7 +119,7 @@ static void use_queue(void)
 	request.number = draw(100);
 	until = machine_now() + LOCK_TTL * MILLISECOND * 4 / 5;
 	item = paxos_result_copy(paxos_call(client, &request));
-	if (!item->error && fate && (fate <= 3 || enter(item, until)))
+	if (!item->error && fate && (fate <= 3 || enter(item, until, boot)))
 		paxos_call(client, &(struct paxos_request){
 			.op = fate <= 3 ? PAXOS_OP_RELEASE : PAXOS_OP_ACK,
 			.flags = fate == 1 ? PAXOS_F_DEAD : 0,

@@ -212,6 +212,11 @@ static void cut_apply(const struct cut *cut, int change)
 		}
 }
 
+void host_isolate(const struct host *host, int change)
+{
+	cut_apply(&(struct cut){ 1 << host->number, ~(1U << host->number), TRAFFIC_ALL }, change);
+}
+
 static char *hosts_text(unsigned int set, char text[2 * HOSTS_MAX + 1])
 {
 	unsigned int i, n = 0;
@@ -435,6 +440,8 @@ static bool fault_fragmentation(struct step *step)
 	return true;
 }
 
+#define WITH_SNAPSHOTS .simulated = true, .freezes = true, .reverts = true
+
 const struct action faults[] = {
 	{ "fault: a power cut", FAULT, 3, fault_power },
 	{ "fault: a power cut at a write", FAULT, 6, fault_power_at_write },
@@ -461,6 +468,10 @@ const struct action faults[] = {
 	{ "fault: damaged files", OPERATION, 2, fault_damage, .simulated = true },
 	{ "fault: an older copy", QUIET, 1, mistake_older_copy },
 	{ "fault: a clone with the same address", QUIET, 1, mistake_clone, .simulated = true },
+	{ "fault: a revert with memory", QUIET, 1, fault_revert, WITH_SNAPSHOTS },
+	{ "fault: a revert amid other faults", OPERATION, 1, fault_revert, WITH_SNAPSHOTS },
+	{ "fault: a running clone", QUIET, 1, fault_running_clone, WITH_SNAPSHOTS },
+	{ "fault: a running clone amid other faults", OPERATION, 1, fault_running_clone, WITH_SNAPSHOTS },
 	{ "fault: a minority is lost", QUIET, 2, check_minority },
 	{ 0 }
 };

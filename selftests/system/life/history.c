@@ -18,7 +18,8 @@ static struct track registers[REGISTERS];
 static struct ledger_key {
 	enum { POSSIBLE, REQUIRED, FORBIDDEN } state;
 	unsigned int era, host;
-	uint64_t since, revision;
+	uint64_t since, revision, begun;
+	unsigned int boot;
 } *ledger;
 static uint64_t ledger_size, highest_revision;
 uint64_t history_served[HOSTS_MAX + 1], history_locked;
@@ -35,16 +36,21 @@ uint64_t history_new_value(void)
 	return ++last;
 }
 
-struct call history_call(unsigned int key, enum kind kind, uint64_t value, uint64_t expected)
+static unsigned int track_add(struct track *track, struct operation operation)
 {
-	struct track *track = &registers[key];
-
 	if (track->n == track->room) {
 		track->room = 2 * track->n + 64;
-		track->operations = reallocarray(track->operations, track->room, sizeof(struct operation));
+		track->operations = ON_HOST(NULL, reallocarray(track->operations, track->room,
+							       sizeof(operation)));
 	}
-	track->operations[track->n] = (struct operation){
-		.line = track->n + 1,
+	operation.line = track->n + 1;
+	track->operations[track->n] = operation;
+	return track->n++;
+}
+
+struct call history_call(unsigned int key, enum kind kind, uint64_t value, uint64_t expected)
+{
+	const struct operation operation = {
 		.process = this_host->number,
 		.kind = kind,
 		.result = kind == GET ? NO_EFFECT : UNKNOWN,
@@ -53,14 +59,15 @@ struct call history_call(unsigned int key, enum kind kind, uint64_t value, uint6
 		.call = world_now,
 		.end = NEVER,
 	};
-	return (struct call){ key, track->n++, history_era };
+
+	return (struct call){ key, track_add(&registers[key], operation), history_era, this_host->boots };
 }
 
 void history_return(struct call call, int error, bool succeeded, uint64_t found)
 {
 	struct operation *operation = &registers[call.key].operations[call.index];
 
-	if (call.era != history_era || error == -ETIME)
+	if (call.era != history_era || call.boot != this_host->boots || error == -ETIME)
 		return;
 	report->calls += !error;
 	if (!error && !strcmp(this_process->argv[1], "keys"))
@@ -105,9 +112,10 @@ void history_check(void)
 uint64_t ledger_write(void)
 {
 	if (!(ledger_size & (ledger_size - 1)))
-		ledger = reallocarray(ledger, 2 * ledger_size + 1, sizeof(*ledger));
+		ledger = ON_HOST(NULL, reallocarray(ledger, 2 * ledger_size + 1, sizeof(*ledger)));
 	ledger[ledger_size] = (struct ledger_key){
 		POSSIBLE, history_era, this_host->number, .revision = highest_revision,
+		.begun = world_now, .boot = this_host->boots,
 	};
 	return ledger_size++;
 }
@@ -118,7 +126,8 @@ void ledger_written(uint64_t number, int error, uint64_t revision)
 
 	if (error == -ETIME)
 		reached("a write has an unknown outcome");
-	if (error == -ETIME || key->era != history_era)
+	/* A refusal after a revert says nothing about the same call before it. */
+	if (error == -ETIME || key->era != history_era || (error && key->boot != this_host->boots))
 		return;
 	if (error && key->state == REQUIRED)
 		fail("a write on host%u has failed with %s, but has taken effect", key->host,
@@ -189,6 +198,33 @@ void lock_releasing(void)
 {
 	if (holder.process == this_process)
 		holder.until = 0;
+}
+
+void history_revert(const struct host *host, uint64_t time)
+{
+	const struct operation *operation, *last = NULL;
+	struct track *track, *last_track = NULL;
+	struct ledger_key *key;
+	struct operation again;
+
+	for (key = ledger; key < ledger + ledger_size; key++)
+		if (key->host == host->number && key->state == FORBIDDEN && key->begun <= time &&
+		    key->since >= time)
+			key->state = POSSIBLE;
+	/* One client writes to the registers, one call at a time. */
+	for (track = registers; track < registers + REGISTERS; track++)
+		for (operation = track->operations; operation < track->operations + track->n; operation++)
+			if (operation->process == host->number && operation->kind != GET &&
+			    operation->call <= (int64_t)time && (!last || operation->call > last->call)) {
+				last = operation;
+				last_track = track;
+			}
+	if (!last || last->end < (int64_t)time)
+		return;
+	again = *last;
+	again.result = UNKNOWN;
+	again.end = NEVER;
+	track_add(last_track, again);
 }
 
 void history_cut(uint64_t time, uint64_t revision)

@@ -16,7 +16,7 @@ extern uint64_t history_served[HOSTS_MAX + 1], history_locked;
 
 /* A call on a register is recorded when it begins, so that its host may die. */
 struct call {
-	unsigned int key, index, era;
+	unsigned int key, index, era, boot;
 };
 
 uint64_t history_new_value(void);
@@ -36,6 +36,9 @@ void ledger_compare(uint64_t since, const uint64_t *keys, size_t n);
  */
 void lock_held(uint64_t token, uint64_t when, uint64_t remaining);
 void lock_releasing(void);
+
+/* The clients of @host continue from where they were at @time, so a call may be made twice. */
+void history_revert(const struct host *host, uint64_t time);
 
 /* The registers must be linearizable. */
 void history_check(void);

@@ -247,6 +247,16 @@ static void life_main(void *context)
 	ended = true;
 }
 
+static void prepare_snapshots(void)
+{
+	const struct step *step;
+	struct host *host;
+
+	for (step = plan; step < plan + STEPS_MAX; step++)
+		for (host = &hosts[1]; host <= &hosts[HOSTS_MAX]; host++)
+			host->revertible |= step->action->reverts && is_possible(step->action);
+}
+
 uint64_t life_run(uint64_t seed, uint32_t steps)
 {
 	struct step step = { .random = seed };
@@ -256,6 +266,7 @@ uint64_t life_run(uint64_t seed, uint32_t steps)
 	draw_machine(&step);
 	draw_holders(&(struct step){ .random = ~seed });
 	draw_plan(&step);
+	prepare_snapshots();
 	chosen = steps;
 	task_start(NULL, life_main, NULL);
 	return alarms_run(&ended);

@@ -24,13 +24,14 @@ struct step;
 /*
  * @run returns false if the cluster is in no state for it. A guest skips it if @simulated.
  * If it @freezes a host's clocks, a life with settings.never_paused skips it.
+ * If it @reverts, it takes snapshots of hosts.
  */
 struct action {
 	const char *name;
 	enum company company;
 	unsigned int weight;
 	bool (*run)(struct step *step);
-	bool simulated, freezes;
+	bool simulated, freezes, reverts;
 };
 
 /* Both end with an empty one. */

@@ -37,11 +37,16 @@ struct node *node_pick(struct step *step, enum role role, bool (*fits)(const str
 		if (node->role != role || (fits && !fits(node)))
 			continue;
 		/* Most can go wrong with the leader. */
-		if (role == VOTER && node->id == last_leader && choice >> 30 == 0)
+		if (role == VOTER && node_leads(node) && choice >> 30 == 0)
 			return node;
 		fitting[n++] = node;
 	}
 	return n ? fitting[choice % n] : NULL;
+}
+
+bool node_leads(const struct node *node)
+{
+	return node->id == last_leader;
 }
 
 bool node_is_idle(const struct node *node)
@@ -80,7 +85,7 @@ static void agent_says(struct process *process, const char *line)
 	line = strstr(line, "paxosd: ") ?: line;
 	journal("%s", line);
 	if (node->journal)
-		fprintf(node->journal, "%s\n", line);
+		(void)ON_HOST(NULL, fprintf(node->journal, "%s\n", line));
 	paths_hear(line);
 	holders_hear(process, line);
 	snprintf(node->last_words, sizeof(node->last_words), "%s", line);
@@ -165,7 +170,7 @@ static void node_run(void *context)
 		if (!node->host->kernel && !node->off) {
 			task_sleep(SECOND / 2 + draw(3 * SECOND));
 			restart = 0;
-			if (!node->off)
+			if (!node->off && !node->host->kernel)
 				node_boot(node);
 		}
 		next = node->host->kernel ? systemd_step(node, &restart) : FOREVER;

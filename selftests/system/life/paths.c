@@ -22,6 +22,7 @@ static const struct path common[] = {
 	{ "the administrator makes room for a repair" },
 	{ "the power fails between the old log and the repaired one" },
 	{ "a damaged log is salvaged" },
+	{ "a reverted host returns by itself" },
 	{ "an old member rejoins a new history" },
 	{ "old members boot after the confirmation" },
 	{ "agents found a cluster", "founds group" },

@@ -48,6 +48,12 @@ struct unit *unit_find(struct node *node, const char *name)
 	return NULL;
 }
 
+void *units_state(const struct node *node, size_t *size)
+{
+	*size = sizeof(struct manager);
+	return MANAGER(node);
+}
+
 void units_watch(struct node *node)
 {
 	task_watch(&MANAGER(node)->changed);
@@ -309,7 +315,7 @@ struct unit_job *unit_request(struct unit *unit, bool start)
 	if (unit->job && unit->job->start == start)
 		return unit->job;
 	job_finish(unit, true);
-	unit->job = calloc(1, sizeof(*unit->job));
+	unit->job = ON_HOST(unit->node->host, calloc(1, sizeof(*unit->job)));
 	unit->job->start = start;
 	unit->task = unit->task ?: task_start(unit->node->host, unit_run, unit);
 	return unit->job;

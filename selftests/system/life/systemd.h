@@ -81,5 +81,7 @@ struct process *unit_main(struct node *node, const char *name);
 /* For node.c. A shutdown stops all, and waits for those that are @after a unit, or for all. */
 void units_boot(struct node *node);
 void units_shut_down(struct node *node, const char *after);
+/* For a snapshot: the memory of its systemd. */
+void *units_state(const struct node *node, size_t *size);
 
 #endif

@@ -76,9 +76,8 @@ void clock_freeze(struct host *host, uint64_t duration)
 	alarms_retime(host);
 }
 
-void clock_revert(struct host *host, const struct clock *saved, uint64_t when)
+void clock_revert(struct host *host, uint64_t when)
 {
-	host->clock = *saved;
 	clock_settle(&host->clock, when);
 	clock_note_stop(&host->clock, 3600 * SECOND);
 	host->clock.since = world_now;

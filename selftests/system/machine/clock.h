@@ -36,8 +36,8 @@ void clock_start(struct host *host, uint64_t time);
 void clock_slew(struct host *host, int ppm);
 /* Pause @host and its clocks. It must not be paused yet. */
 void clock_freeze(struct host *host, uint64_t duration);
-/* The clocks return to @saved, whose time has stood still since @when. */
-void clock_revert(struct host *host, const struct clock *saved, uint64_t when);
+/* The clocks come from a snapshot, and have stood still since @when. */
+void clock_revert(struct host *host, uint64_t when);
 /*
  * For how long the clocks have stood still during the last @span that they counted, including
  * the rest of a pause in progress. A revert counts as an hour.

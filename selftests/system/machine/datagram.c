@@ -63,9 +63,11 @@ int datagram_send(struct packet *packet)
 		free(packet);
 		return error;
 	}
+	packet = packet_move(packet, to);
 	packet->arrival = (struct alarm){ .ring = datagram_arrives, .host = to };
 	if (one_in(network.duplicate_one_in)) {
-		copy = memcpy(malloc(sizeof(*copy) + packet->size), packet, sizeof(*copy) + packet->size);
+		copy = ON_HOST(to, malloc(sizeof(*copy) + packet->size));
+		memcpy(copy, packet, sizeof(*copy) + packet->size);
 		alarm_set(&copy->arrival, world_now + network_delay() + draw(100 * MILLISECOND));
 	}
 	alarm_set(&packet->arrival,

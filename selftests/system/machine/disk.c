@@ -27,7 +27,8 @@ struct change {
 	bool chosen;
 };
 
-static struct block zeros = { .references = 2 };
+/* A revert forgets references to it, and repeats their release. */
+static struct block zeros = { .references = 1U << 31 };
 
 static size_t blocks_for(uint64_t size)
 {
@@ -220,7 +221,9 @@ void inode_clone(struct inode *to, const struct inode *from)
 
 	for (i = 0; i < blocks_for(from->cached.size); i++) {
 		block = block_at(&from->cached, i);
-		inode_set_block(to, i, block_is_orphan(block) ? block_copy(block) : block);
+		if (block && block != &zeros && (block->orphan || to->disk != from->disk))
+			block = block_copy(block);
+		inode_set_block(to, i, block);
 	}
 	to->cached.size = from->cached.size;
 }
@@ -518,6 +521,36 @@ void disk_lose_power(struct disk *disk)
 			inode_unuse(entry_set(&inode->cached, inode->cached.entries->name, NULL));
 	disk->cut_in = 0;
 	disk->frozen_until = 0;
+}
+
+static void contents_visit(const struct contents *contents, void (*visit)(void *block))
+{
+	struct entry *entry;
+	size_t i;
+
+	visit(contents->blocks);
+	for (i = 0; i < contents->n_blocks; i++)
+		if (contents->blocks[i] != &zeros)
+			visit(contents->blocks[i]);
+	for (entry = contents->entries; entry; entry = entry->next)
+		visit(entry);
+}
+
+void disk_visit(const struct disk *disk, void (*visit)(void *block))
+{
+	struct change *change;
+	struct inode *inode;
+
+	for (inode = disk->inodes; inode; inode = inode->next) {
+		visit(inode);
+		contents_visit(&inode->cached, visit);
+		contents_visit(&inode->durable, visit);
+	}
+	for (change = disk->changes; change; change = change->next) {
+		visit(change);
+		visit(change->from.text);
+		visit(change->to.text);
+	}
 }
 
 struct disk *disk_new(void)

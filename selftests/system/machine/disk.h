@@ -84,6 +84,8 @@ struct disk {
 struct disk *disk_new(void);
 void disk_lose_power(struct disk *disk);
 void disk_sync_all(struct disk *disk);
+/* Call @visit at least once for each of its blocks of the heap, and with NULL. */
+void disk_visit(const struct disk *disk, void (*visit)(void *block));
 
 /* It has no users yet. */
 struct inode *inode_new(struct disk *disk, const struct inode *directory, mode_t mode);
@@ -103,7 +105,7 @@ void inode_sync_until(struct inode *inode, uint64_t last_change);
  */
 void inode_fail_sync(struct inode *inode);
 void inode_evict(struct inode *inode);
-/* Give the empty file @to the blocks of @from, which they then share. */
+/* Give the empty file @to the blocks of @from. On one disk, they then share them. */
 void inode_clone(struct inode *to, const struct inode *from);
 /* Reading the block at @offset fails until it is written. */
 void inode_spoil(struct inode *inode, uint64_t offset);

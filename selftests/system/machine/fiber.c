@@ -84,7 +84,7 @@ static void frames_save(struct fiber *fiber)
 {
 	const size_t size = frames_unpoison(fiber);
 
-	fiber->saved = realloc(fiber->saved, size);
+	fiber->saved = ON_HOST(NULL, realloc(fiber->saved, size));
 	memcpy(fiber->saved, fiber->low, size);
 }
 
@@ -138,7 +138,7 @@ bool fiber_fork(struct fiber *child, long *variables, size_t n)
 	child->lender = running->lender ?: running;
 	child->variables = variables;
 	child->n_variables = n;
-	child->other_variables = realloc(child->other_variables, n * sizeof(long) + 1);
+	child->other_variables = ON_HOST(NULL, realloc(child->other_variables, n * sizeof(long) + 1));
 	while (n--)
 		child->other_variables[n] = from[n];
 	child->low = (char *)__builtin_frame_address(0) - FRAME_SIZE;
@@ -149,7 +149,7 @@ bool fiber_fork(struct fiber *child, long *variables, size_t n)
 	}
 	frames_save(child);
 	size = fiber_top(child) - child->low;
-	child->forked = memcpy(realloc(child->forked, size), child->saved, size);
+	child->forked = memcpy(ON_HOST(NULL, realloc(child->forked, size)), child->saved, size);
 	child->forked_low = child->low;
 	return false;
 }
@@ -161,6 +161,16 @@ void fiber_share(struct fiber *parent, const void *from)
 	for (byte = from; byte < fiber_top(running); byte++)
 		if (*byte != running->forked[byte - running->forked_low])
 			parent->saved[byte - parent->low] = *byte;
+}
+
+void fiber_visit(struct fiber *fiber, void (*block)(void *), void (*stack)(void *start, size_t size))
+{
+	block(fiber);
+	block(fiber->saved);
+	block(fiber->forked);
+	block(fiber->other_variables);
+	if (fiber->started && !fiber->lender)
+		stack(fiber->low, fiber_top(fiber) - fiber->low);
 }
 
 void fiber_leave(void)
@@ -188,7 +198,7 @@ static void fiber_main(void)
 struct fiber *fiber_prepare(struct fiber *fiber, void (*run)(void))
 {
 	if (!fiber) {
-		fiber = calloc(1, sizeof(*fiber));
+		fiber = ON_HOST(NULL, calloc(1, sizeof(*fiber)));
 		fiber->stack = mmap(NULL, STACK_SIZE, PROT_READ | PROT_WRITE,
 				    MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 		if (fiber->stack == MAP_FAILED || mprotect(fiber->stack, GUARD_SIZE, PROT_NONE))

@@ -20,5 +20,7 @@ void fiber_leave(void);
 bool fiber_fork(struct fiber *child, long *variables, size_t n);
 /* In such a child: @parent gets the changes that it has made to the stack above @from. */
 void fiber_share(struct fiber *parent, const void *from);
+/* Tell of all its state: the @block of the heap, which may be NULL, and the @stack in use. */
+void fiber_visit(struct fiber *fiber, void (*block)(void *), void (*stack)(void *start, size_t size));
 
 #endif

@@ -14,12 +14,13 @@ const bool machine_is_simulated = true;
 
 void machine_open(const char *directory)
 {
-	images_load(directory, "kernel", HOSTS_MAX);
+	/* Two snapshots may keep theirs. */
+	images_load(directory, "kernel", HOSTS_MAX + 2);
 	images_load(directory, "paxosd", 2 * HOSTS_MAX);
 	images_load(directory, "paxosctl", 10);
 	images_load(directory, "paxos-failover", 3 * HOSTS_MAX);
-	images_load(directory, "paxos-dlm", HOSTS_MAX);
-	images_load(directory, "client", 3 * HOSTS_MAX);
+	images_load(directory, "paxos-dlm", HOSTS_MAX + 2);
+	images_load(directory, "client", 3 * HOSTS_MAX + 4);
 }
 
 uint64_t machine_now(void)
@@ -52,6 +53,7 @@ void host_boot(struct host *host)
 	host->boots++;
 	clock_start(host, BOOT_TAKES);
 	host->last_pid = 100;
+	host->random = draw(UINT64_MAX);
 	tree_remove(host, "/dev");
 	tree_remove(host, "/proc");
 	tree_remove(host, "/run");
@@ -75,6 +77,8 @@ void host_cut_power(struct host *host)
 		return;
 	host->kernel = NULL;
 	host->sockets = NULL;
+	host->streams = NULL;
+	host->mappings = NULL;
 	host->paused_until = 0;
 	host->fragmented = false;
 	alarm_cancel(&host->power);
@@ -122,6 +126,16 @@ void host_set_address(struct host *host, uint32_t address)
 	host->address = address;
 	if (host->kernel)
 		host->kernel->address_changed(address);
+}
+
+void host_fork(struct host *host)
+{
+	struct host *caller = this_host;
+
+	host->random = draw(UINT64_MAX);
+	this_host = host;
+	host->kernel->forked();
+	this_host = caller;
 }
 
 void host_module_loaded(const char *name)

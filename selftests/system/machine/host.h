@@ -16,6 +16,8 @@ struct kernel {
 	int (*modprobe)(const char *name);
 	struct socket_file *(*netlink_socket)(int protocol);
 	void (*address_changed)(uint32_t address);
+	/* The VM generation id has changed. */
+	void (*forked)(void);
 	/* Returns false if the interface lacks the frame's source, or a filter drops it. */
 	bool (*frame_send)(const struct frame *frame);
 	void (*frame_receive)(const struct frame *frame);
@@ -36,6 +38,8 @@ struct kernel {
  * @paused_until: nothing runs on it before then
  * @lacks_cipher: the next kernel that it boots cannot encrypt
  * @resets: is told why the host is about to reset itself; NULL: that fails the life
+ * @revertible: its blocks of the heap are recorded, so that it can have snapshots
+ * @random: the state of its kernel's generator
  * @kernel: NULL while the power is off
  * @sockets: those that are bound, of all families
  */
@@ -53,11 +57,15 @@ struct host {
 	uint64_t paused_until;
 	struct disk *disk;
 	void (*resets)(struct host *host, const char *why);
+	bool revertible;
+	uint64_t random;
 	const struct kernel *kernel;
 	struct image *image;
 	struct task *tasks;
 	struct process *processes;
 	struct socket_file *sockets;
+	struct stdio_stream *streams;
+	struct mapping *mappings;
 	int last_pid;
 	struct alarm power;
 	struct waiters power_fails;
@@ -85,6 +93,8 @@ __attribute__((noreturn)) void host_die(void);
 /* this_host resets itself. In an interrupt, this returns, and nothing runs after that one. */
 void host_reset(const char *why);
 void host_set_address(struct host *host, uint32_t address);
+/* The hypervisor gives it a new VM generation id. */
+void host_fork(struct host *host);
 void host_module_loaded(const char *name);
 /* How long a task that is woken takes to run. */
 uint64_t host_latency(const struct host *host);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* This copies the red zones between variables, too, so it is compiled without sanitizers. */
+/* This clears the red zones between variables, too, so it is compiled without sanitizers. */
 
 #include <dlfcn.h>
 #include <err.h>
@@ -13,7 +13,7 @@
 #include <sys/sendfile.h>
 #include <unistd.h>
 #include "image.h"
-#include "schedule.h"
+#include "memory.h"
 
 /* The variables are at @data: @initialized words as in @initial, then zeros up to @size. */
 struct image {
@@ -34,14 +34,6 @@ const char *__asan_default_options(void)
 	/* A power cut leaks, and the tasks' stacks are not ASan's. */
 	return "detect_leaks=0:detect_stack_use_after_return=0:handle_sigill=1:handle_abort=1:"
 	       "malloc_context_size=0:quarantine_size_mb=8";
-}
-
-/* The sanitizers check memcpy(), whoever calls it. Pages that are equal stay shared. */
-static void words_copy(volatile long *to, const long *from, size_t n)
-{
-	for (; n--; to++, from++)
-		if (*to != *from)
-			*to = *from;
 }
 
 static int image_find_data(struct dl_phdr_info *object, size_t size, void *context)
@@ -83,7 +75,7 @@ static void image_load(const char *path, const char *name)
 		errx(2, "%s: %s", path, dlerror());
 	dl_iterate_phdr(image_find_data, image);
 	image->initial = calloc(image->initialized, sizeof(long));
-	words_copy(image->initial, image->data, image->initialized);
+	memory_copy(image->initial, image->data, image->initialized * sizeof(long));
 	image->next = images;
 	images = image;
 }
@@ -103,7 +95,7 @@ static void image_reset(struct image *image)
 	const long *end = image->data + image->size;
 	volatile long *word;
 
-	words_copy(image->data, image->initial, image->initialized);
+	memory_copy(image->data, image->initial, image->initialized * sizeof(long));
 	for (word = image->data + image->initialized; word < first; word++)
 		*word = 0;
 	/* This frees whole pages, which come back as zeros. Most of them are never used. */

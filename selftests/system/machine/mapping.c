@@ -6,12 +6,11 @@
 #include "process.h"
 #include "storage.h"
 
-static struct mapping {
+struct mapping {
 	struct mapping *next;
-	const struct disk *disk;
 	uint64_t inode;
 	char bytes[DISK_BLOCK];
-} *mappings;
+};
 
 LIBC(void *, mmap, void *at, size_t size, int protection, int flags, int fd, off_t offset)
 {
@@ -20,12 +19,12 @@ LIBC(void *, mmap, void *at, size_t size, int protection, int flags, int fd, off
 
 	if (!open || !open->inode->in_memory || flags != MAP_SHARED || offset || size > DISK_BLOCK)
 		fail("this use of mmap is not simulated");
-	for (mapping = mappings; mapping; mapping = mapping->next)
-		if (mapping->disk == open->inode->disk && mapping->inode == open->inode->number)
+	for (mapping = this_host->mappings; mapping; mapping = mapping->next)
+		if (mapping->inode == open->inode->number)
 			return mapping->bytes;
 	mapping = malloc(sizeof(*mapping));
-	*mapping = (struct mapping){ mappings, open->inode->disk, open->inode->number };
-	mappings = mapping;
+	*mapping = (struct mapping){ this_host->mappings, open->inode->number };
+	this_host->mappings = mapping;
 	inode_read(open->inode, mapping->bytes, DISK_BLOCK, 0);
 	return mapping->bytes;
 }

@@ -76,6 +76,8 @@ struct packets {
 };
 
 struct packet *packet_gather(const struct msghdr *message, size_t most);
+/* It now belongs to @host. Returns where it is. */
+struct packet *packet_move(struct packet *packet, struct host *host);
 void packets_add(struct packets *queue, struct packet *packet);
 struct packet *packets_take(struct packets *queue);
 /* Copy one message to the receiver. Returns what recvmsg() does with @flags. */

@@ -107,10 +107,14 @@ struct process *process_new(struct host *host)
 
 struct process *process_start(struct host *host, const char *const *argv)
 {
-	struct process *process = process_new(host);
+	struct host *caller = this_host;
+	struct process *process;
 
+	this_host = host;
+	process = process_new(host);
 	files_open_standard(process);
 	process_load(process, words_copy(argv));
+	this_host = caller;
 	return process;
 }
 

@@ -9,7 +9,7 @@
 #define EVENTS_PER_SECOND_MAX 3000000
 
 uint64_t world_now;
-struct host *this_host;
+struct host *volatile this_host;
 struct task *this_task;
 
 /* Alarms that are due together ring in the order in which they were set. */
@@ -19,7 +19,7 @@ static struct due {
 } *heap;
 static size_t n_due, heap_room;
 static uint64_t last_order, machine_random;
-static struct task *pool;
+static struct task *pool, *youngest;
 
 /* SplitMix64 */
 uint64_t draw_from(uint64_t *state, uint64_t bound)
@@ -41,16 +41,21 @@ uint64_t draw(uint64_t bound)
 	return draw_from(&machine_random, bound);
 }
 
-void draw_bytes(void *bytes, size_t size)
+void draw_bytes_from(uint64_t *state, void *bytes, size_t size)
 {
 	uint64_t word;
 	size_t done, n;
 
 	for (done = 0; done < size; done += n) {
-		word = draw(UINT64_MAX);
+		word = draw_from(state, UINT64_MAX);
 		n = size - done < sizeof(word) ? size - done : sizeof(word);
 		memcpy((char *)bytes + done, &word, n);
 	}
+}
+
+void draw_bytes(void *bytes, size_t size)
+{
+	draw_bytes_from(&machine_random, bytes, size);
 }
 
 static bool due_before(const struct due *a, const struct due *b)
@@ -92,7 +97,7 @@ void alarm_set(struct alarm *alarm, uint64_t deadline)
 {
 	if (n_due + 2 > heap_room) {
 		heap_room = 2 * n_due + 256;
-		heap = reallocarray(heap, heap_room, sizeof(*heap));
+		heap = ON_HOST(NULL, reallocarray(heap, heap_room, sizeof(*heap)));
 	}
 	alarm->deadline = deadline;
 	heap_settle(alarm->position ?: ++n_due, (struct due){ alarm_schedule(alarm), ++last_order, alarm });
@@ -121,6 +126,15 @@ void alarms_drop(const struct host *host)
 			heap[i].alarm->position = 0;
 		else
 			heap_settle(++n_due, heap[i]);
+}
+
+void alarms_visit(const struct host *host, void (*visit)(struct alarm *alarm))
+{
+	size_t i;
+
+	for (i = 1; i <= n_due; i++)
+		if (heap[i].alarm->host == host)
+			visit(heap[i].alarm);
 }
 
 void alarms_retime(const struct host *host)
@@ -187,6 +201,11 @@ void task_drop(struct task *task)
 			link = &(*link)->next;
 		*link = task->next;
 	}
+	/* A snapshot must find no red zones on its stack. */
+	if (task->kept) {
+		fiber_prepare(task->fiber, NULL);
+		return;
+	}
 	task->next = pool;
 	pool = task;
 }
@@ -211,9 +230,18 @@ static void task_main(void)
 	this_task->run = NULL;
 }
 
+static struct task *task_new(void)
+{
+	struct task *task = ON_HOST(NULL, calloc(1, sizeof(*task)));
+
+	task->older = youngest;
+	youngest = task;
+	return task;
+}
+
 struct task *task_start(struct host *host, void (*run)(void *), void *context)
 {
-	struct task *task = pool ?: calloc(1, sizeof(*task));
+	struct task *task = pool ?: task_new();
 
 	pool = task->next;
 	task->fiber = fiber_prepare(task->fiber, task_main);
@@ -243,6 +271,17 @@ void task_wake(struct task *task)
 
 	if (task != this_task && (!task->wake.position || task->wake.when > when))
 		alarm_set(&task->wake, when);
+}
+
+void tasks_disturb(const struct host *host)
+{
+	struct task *task;
+
+	for (task = youngest; task; task = task->older)
+		if (task->n_waits && (!task->wake.host || task->wake.host == host)) {
+			task_unwatch(task);
+			task_wake(task);
+		}
 }
 
 void task_watch(struct waiters *waiters)

@@ -26,8 +26,19 @@ struct process;
 /* Nanoseconds since the life began. */
 extern uint64_t world_now;
 /* Whose code is running. NULL: the administrator's, and no task's. */
-extern struct host *this_host;
+extern struct host *volatile this_host;	/* the compiler does not expect malloc() to read it */
 extern struct task *this_task;
+
+/* Evaluate @value as @host, which then owns what that allocates. NULL: as the outside world. */
+#define ON_HOST(host_, value) ({			\
+	struct host *caller_ = this_host;		\
+	typeof(value) value_;				\
+							\
+	this_host = (host_);				\
+	value_ = (value);				\
+	this_host = caller_;				\
+	value_;						\
+})
 
 /* An event. It waits while its @host is paused, and is lost with that host's power. */
 struct alarm {
@@ -41,6 +52,7 @@ struct alarm {
 void alarm_set(struct alarm *alarm, uint64_t deadline);
 bool alarm_cancel(struct alarm *alarm);
 void alarms_drop(const struct host *host);
+void alarms_visit(const struct host *host, void (*visit)(struct alarm *alarm));
 /* The clocks of @host have changed. */
 void alarms_retime(const struct host *host);
 /* Ring alarms until *@done. Returns a hash of all that rang, and when. */
@@ -50,6 +62,7 @@ uint64_t alarms_run(const bool *done);
 uint64_t draw_from(uint64_t *state, uint64_t bound);
 void draw_seed(uint64_t seed);
 uint64_t draw(uint64_t bound);
+void draw_bytes_from(uint64_t *state, void *bytes, size_t size);
 void draw_bytes(void *bytes, size_t size);
 
 static inline bool one_in(uint64_t n)
@@ -76,6 +89,8 @@ struct watcher {
  * @process: NULL unless it is a program's
  * @thread: for pthread_self()
  * @calls: system calls since it last blocked
+ * @kept: a snapshot has it, so it is never used again
+ * @older: the one that was allocated before it
  */
 struct task {
 	struct alarm wake;
@@ -87,6 +102,8 @@ struct task {
 	unsigned int calls, n_waits;
 	struct watcher waits[TASK_WAITS_MAX];
 	struct fiber *fiber;
+	bool kept;
+	struct task *older;
 };
 
 struct task *task_start(struct host *host, void (*run)(void *), void *context);
@@ -94,6 +111,8 @@ __attribute__((noreturn)) void task_exit(void);
 /* Discard a task that is not running. */
 void task_drop(struct task *task);
 void task_wake(struct task *task);
+/* Wake the tasks of @host and of the administrator, so that none is linked to any waiters. */
+void tasks_disturb(const struct host *host);
 /* The next task_block() also ends when @waiters are woken. */
 void task_watch(struct waiters *waiters);
 /* May return early, so check the condition in a loop. */

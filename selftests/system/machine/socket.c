@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/param.h>
+#include "memory.h"
 #include "network.h"
 #include "process.h"
 
@@ -29,6 +30,11 @@ struct packet *packet_gather(const struct msghdr *message, size_t most)
 		packet->size += n;
 	}
 	return packet;
+}
+
+struct packet *packet_move(struct packet *packet, struct host *host)
+{
+	return memory_move(packet, sizeof(*packet) + packet->size, host);
 }
 
 void packets_add(struct packets *queue, struct packet *packet)

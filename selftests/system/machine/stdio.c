@@ -9,15 +9,18 @@
 #include "process.h"
 #include "storage.h"
 
-static struct stream {
-	struct stream *next;
+/* Take @file out of libc's list of all streams, which would tie the memory of all hosts together. */
+void _IO_un_link(FILE *file);
+
+struct stdio_stream {
+	struct stdio_stream *next;
 	FILE *file;
 	int fd;
-} *streams;
+};
 
 static ssize_t stream_read(void *context, char *bytes, size_t size)
 {
-	return __wrap_read(((struct stream *)context)->fd, bytes, size);
+	return __wrap_read(((struct stdio_stream *)context)->fd, bytes, size);
 }
 
 static ssize_t stream_write(void *context, const char *bytes, size_t size)
@@ -26,7 +29,7 @@ static ssize_t stream_write(void *context, const char *bytes, size_t size)
 	ssize_t n;
 
 	for (done = 0; done < size; done += n) {
-		n = __wrap_write(((struct stream *)context)->fd, bytes + done, size - done);
+		n = __wrap_write(((struct stdio_stream *)context)->fd, bytes + done, size - done);
 		if (n < 0)
 			break;
 	}
@@ -35,13 +38,13 @@ static ssize_t stream_write(void *context, const char *bytes, size_t size)
 
 static int stream_seek(void *context, off64_t *offset, int whence)
 {
-	*offset = __wrap_lseek(((struct stream *)context)->fd, *offset, whence);
+	*offset = __wrap_lseek(((struct stdio_stream *)context)->fd, *offset, whence);
 	return *offset < 0 ? -1 : 0;
 }
 
 static int stream_close(void *context)
 {
-	struct stream *stream = context, **link = &streams;
+	struct stdio_stream *stream = context, **link = &this_host->streams;
 	const int fd = stream->fd;
 
 	while (*link != stream)
@@ -56,10 +59,11 @@ LIBC(FILE *, fdopen, int fd, const char *mode)
 	static const cookie_io_functions_t functions = {
 		stream_read, stream_write, stream_seek, stream_close,
 	};
-	struct stream *stream = malloc(sizeof(*stream));
+	struct stdio_stream *stream = malloc(sizeof(*stream));
 
-	*stream = (struct stream){ streams, fopencookie(stream, mode, functions), fd };
-	streams = stream;
+	*stream = (struct stdio_stream){ this_host->streams, fopencookie(stream, mode, functions), fd };
+	_IO_un_link(stream->file);
+	this_host->streams = stream;
 	return stream->file;
 }
 
@@ -75,7 +79,7 @@ LIBC(FILE *, fopen, const char *path, const char *mode)
 
 LIBC(int, fileno, FILE *file)
 {
-	const struct stream *stream = streams;
+	const struct stdio_stream *stream = this_host->streams;
 
 	while (stream && stream->file != file)
 		stream = stream->next;

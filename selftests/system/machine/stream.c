@@ -22,7 +22,7 @@ enum state { FRESH, LISTENING, CONNECTING, OPEN, RESET };
 
 /**
  * struct stream - an end of a connection, or a listener
- * @boot: of its host, which forgets it at the next one
+ * @boot: of its host. The next one ends a TCP connection, and so does a revert
  * @waiting: the connections that a listener has not accepted, linked by @behind
  * @finishing: it sends no more, which the peer knows as @finished
  * @retries: of the first of what is @unsent
@@ -48,8 +48,8 @@ static void stream_reset(struct stream *stream, int error)
 
 static bool stream_is_gone(const struct stream *stream)
 {
-	return !stream->socket.file.opens || stream->boot != stream->socket.host->boots ||
-	       stream->state == RESET;
+	return !stream->socket.file.opens || stream->state == RESET ||
+	       (stream->boot != stream->socket.host->boots && stream->socket.local.any.sa_family != AF_UNIX);
 }
 
 /* Hand all that is unsent to the peer. */
@@ -64,7 +64,8 @@ static void stream_deliver(struct stream *stream)
 	if (stream_is_gone(peer))
 		return;
 	while (stream->unsent.first)
-		packets_add(&peer->socket.received, packets_take(&stream->unsent));
+		packets_add(&peer->socket.received,
+			    packet_move(packets_take(&stream->unsent), peer->socket.host));
 	peer->finished = stream->finishing;
 	waiters_wake(&peer->socket.file.waiters);
 }
@@ -83,10 +84,7 @@ static int stream_introduce(struct stream *stream, struct host *host)
 		n++;
 	if (n > listener->backlog)
 		return -EAGAIN;
-	peer = (void *)stream_socket(socket->remote.any.sa_family, socket->type);
-	peer->socket.host = host;
-	peer->transmit.host = host;
-	peer->boot = host->boots;
+	peer = (void *)ON_HOST(host, stream_socket(socket->remote.any.sa_family, socket->type));
 	peer->socket.local = socket->remote;
 	peer->socket.remote = socket->local;
 	peer->socket.peer_pid = socket->peer_pid;
@@ -121,7 +119,9 @@ static void stream_transmit(struct alarm *alarm)
 
 	if (stream->state == RESET || (connecting && !stream->socket.file.opens))
 		return;
-	if (host && connecting)
+	if (host && stream->boot != this_host->boots)
+		error = -ECONNRESET;
+	else if (host && connecting)
 		error = stream_introduce(stream, host);
 	else if (host && host != stream->peer->socket.host)
 		error = -ECONNRESET;

@@ -86,12 +86,12 @@ LIBC(long, syscall, long number, ...)
 
 LIBC(void, randombytes_buf, void *bytes, size_t size)
 {
-	draw_bytes(bytes, size);
+	draw_bytes_from(&this_host->random, bytes, size);
 }
 
 LIBC(ssize_t, getrandom, void *bytes, size_t size, unsigned int flags)
 {
-	draw_bytes(bytes, size);
+	draw_bytes_from(&this_host->random, bytes, size);
 	return size;
 }
 
