@@ -122,6 +122,26 @@ static struct paxos_client *store_in_time(void)
 	return session.store;
 }
 
+/* A write waits for disks, but a renewal does not. So an owner keeps time for the next one. */
+static struct paxos_client *store_for_writing(void)
+{
+	store_in_time();
+	if (session_owns())
+		paxos_client_set_timeout(session.store,
+					 least((owned_until() - session_now()) / 2 + 1, CALL_MS));
+	return session.store;
+}
+
+static const struct paxos_result *renew_leases(void)
+{
+	struct presence *presence = &session.presence;
+	const struct paxos_result *failure = presence_keep(presence, store_in_time(), session_now());
+
+	if (failure || !has_claim() || session.claim.renewed == presence->renewed)
+		return failure;
+	return presence_renew(&session.claim, store_in_time(), presence->renewed);
+}
+
 static void watch_ended(void *context, const struct paxos_result *result)
 {
 	(void)context;
@@ -139,6 +159,7 @@ static const char *session_exchange(void)
 	const struct paxos_result *result;
 	static struct group_state state;
 	struct presence stale = { 0 };
+	static char unsent[PLACEMENT_LINE];
 	char prefix[PLACEMENT_KEY];
 	uint64_t revision;
 
@@ -148,8 +169,12 @@ static const char *session_exchange(void)
 			return netlink->error;
 		presence->self = state.self;
 	}
-	result = presence_update(presence, store_in_time(), session_now()) ?:
-		 placement_read(store_in_time(), presence->service, PAXOS_F_LOCAL, &session.view);
+	result = renew_leases();
+	if (result)
+		return result->text;
+	result = presence_publish(presence, store_for_writing());
+	snprintf(unsent, sizeof(unsent), "%s", result ? result->text : "");
+	result = placement_read(store_in_time(), presence->service, PAXOS_F_LOCAL, &session.view);
 	if (result->error)
 		return result->text;
 	revision = result->revision;
@@ -169,10 +194,7 @@ static const char *session_exchange(void)
 		.timeout = 30000,
 	}, watch_ended, NULL);
 	presence_end(&stale, session.store);
-	if (!has_claim() || session.claim.renewed == presence->renewed)
-		return NULL;
-	result = presence_renew(&session.claim, store_in_time(), presence->renewed);
-	return result ? result->text : NULL;
+	return *unsent ? unsent : NULL;
 }
 
 void session_sync(void)
@@ -235,7 +257,7 @@ static void session_change(const struct paxos_item *items, size_t n)
 {
 	if (cut_off || !session.presence.lease)
 		return;
-	if (!paxos_call(store_in_time(), &(struct paxos_request){
+	if (!paxos_call(store_for_writing(), &(struct paxos_request){
 		.op = PAXOS_OP_TXN, .items = items, .n_items = n,
 	})->error)
 		session_sync();

@@ -25,8 +25,16 @@ const struct paxos_result *presence_renew(struct presence *presence, struct paxo
 	return NULL;
 }
 
-static const struct paxos_result *presence_publish(struct presence *presence,
-						   struct paxos_client *client, const char *text)
+const struct paxos_result *presence_keep(struct presence *presence, struct paxos_client *client,
+					 uint64_t now)
+{
+	const bool due = !presence->lease || now - presence->renewed >= presence->ttl / 5;
+
+	return due ? presence_renew(presence, client, now) : NULL;
+}
+
+static const struct paxos_result *presence_send(struct presence *presence,
+						struct paxos_client *client, const char *text)
 {
 	char host[PLACEMENT_KEY], known[PLACEMENT_KEY];
 	const struct paxos_item items[] = {
@@ -44,19 +52,13 @@ static const struct paxos_result *presence_publish(struct presence *presence,
 	return result->error ? result : NULL;
 }
 
-const struct paxos_result *presence_update(struct presence *presence,
-					   struct paxos_client *client, uint64_t now)
+const struct paxos_result *presence_publish(struct presence *presence, struct paxos_client *client)
 {
-	const struct paxos_result *failure = NULL;
 	char text[PLACEMENT_LINE];
 
-	if (!presence->lease || now - presence->renewed >= presence->ttl / 5)
-		failure = presence_renew(presence, client, now);
-	if (failure)
-		return failure;
 	gethostname(presence->report.name, sizeof(presence->report.name));
 	placement_write_report(text, &presence->report);
-	return strcmp(text, presence->sent) ? presence_publish(presence, client, text) : NULL;
+	return strcmp(text, presence->sent) ? presence_send(presence, client, text) : NULL;
 }
 
 uint64_t presence_deadline(const struct presence *presence)

@@ -28,12 +28,11 @@ struct presence {
 /* Renew the lease, or replace it if it has expired. Returns NULL, or the result that failed. */
 const struct paxos_result *presence_renew(struct presence *presence, struct paxos_client *client,
 					  uint64_t now);
-/*
- * Renew the lease if that is due at @now, replace it if it has expired, and publish
- * the report if it has changed. Returns NULL, or the result that failed.
- */
-const struct paxos_result *presence_update(struct presence *presence,
-					   struct paxos_client *client, uint64_t now);
+/* The same, if that is due at @now. */
+const struct paxos_result *presence_keep(struct presence *presence, struct paxos_client *client,
+					 uint64_t now);
+/* Publish the report under that lease, if it has changed. Returns the same. */
+const struct paxos_result *presence_publish(struct presence *presence, struct paxos_client *client);
 /* Until when the lease is certain to last, with a fifth to spare. 0: there is none. */
 uint64_t presence_deadline(const struct presence *presence);
 /* Revoke the lease. If that fails, it expires. */

@@ -99,8 +99,8 @@ static void stand_by(struct opening *opening, const char *said)
 		presence->known = true;
 		presence->sent[0] = '\0';
 	}
-	if (presence->self)
-		presence_update(presence, opening->store.client, now_ms());
+	if (presence->self && !presence_keep(presence, opening->store.client, now_ms()))
+		presence_publish(presence, opening->store.client);
 }
 
 /* One attempt. The caller frees *said, which has its complaints. */
