@@ -3,10 +3,15 @@
 
 #include <stdlib.h>
 #include <linux/paxos_kv.h>
+#include "holder/service.h"
+#include "holder/volume.h"
+#include "holder/wire.h"
+#include "machine/watchdog.h"
 #include "scenario.h"
 
 #define MB	1000000
 #define HOSTS	3
+#define ADDRESS	"10.77.200.1"
 
 /* Bytes a second of the bulk writer, its failures, and the longest small write of any host in ms. */
 static unsigned int throughput, failures, longest;
@@ -122,7 +127,9 @@ SCENARIO(members_write_their_snapshots_in_turn)
 
 SCENARIO(a_client_does_not_take_the_memory_for_reserved_entries)
 {
+	struct process *writer;
 	char command[32];
+	uint64_t held;
 
 	begin(0, "Memory = 1M\n");
 	for (unsigned int host = 1; host <= HOSTS; host++)
@@ -133,5 +140,54 @@ SCENARIO(a_client_does_not_take_the_memory_for_reserved_entries)
 	task_sleep(200 * MILLISECOND);
 	REFUSED(1, "the limit is", 1, "paxosctl propose x");
 	snprintf(command, sizeof(command), "client timed 1 %u", PAXOS_KV_RESERVE_PLACES);
-	output(command_start(NODE(1), command));
+	held = state(1, "bytes_used");
+	writer = command_start(NODE(1), command);
+	task_sleep(200 * MILLISECOND);
+	CHECK(state(1, "bytes_used") > held);
+	output(writer);
+}
+
+/* Host 2 has an address, and host 3 a volume under a watchdog. */
+static void begin_with_holders(uint64_t rate)
+{
+	struct service *web;
+
+	watchdog_model.identity = "Software Watchdog";
+	watchdog_model.passes = 1;
+	volume_use();
+	begin(0, "SnapshotAfter = 16M\n");
+	volume_disable(NODE(1));
+	volume_disable(NODE(2));
+	UNTIL(last_write.node == NODE(3));
+	volume_enable(NODE(1));
+	web = service_new("web");
+	web->address = ADDRESS;
+	web->n_apps = 0;
+	service_install(web, NODE(2));
+	UNTIL(wire_answerer(ADDRESS) == &hosts[2]);
+	service_install(web, NODE(1));
+	resets_await_calm();
+	resets_forbidden = "only the log disks are slow";
+	for (unsigned int host = 1; host <= HOSTS; host++)
+		hosts[host].disk->rate = rate;
+}
+
+static void holders_watch(void *unused)
+{
+	for (;; task_sleep(50 * MILLISECOND))
+		CHECK(wire_sender(ADDRESS) == &hosts[2] && last_write.node == NODE(3) &&
+		      last_write.when + 2 * SECOND > world_now);
+}
+
+SCENARIO(neither_a_bulk_writer_nor_a_stall_costs_an_address_or_a_host)
+{
+	begin_with_holders(5 * MB);
+	task_start(NULL, holders_watch, NULL);
+	import(1 + draw(HOSTS), 800, 30000, 100, 3000);
+	CHECK(!failures);
+	task_sleep(10 * SECOND);
+	for (unsigned int host = 1; host <= HOSTS; host++)
+		hosts[host].disk->frozen_until = world_now + 60 * SECOND;
+	command_start(NODE(1 + draw(HOSTS)), "client import 64 30000 20 1");
+	task_sleep(75 * SECOND);
 }
