@@ -80,7 +80,10 @@ static unsigned int cluster_abandon(struct step *step, struct node *first, bool 
 		node->wounded = true;
 		clients_stop(node);
 	}
+	/* The only voter here is still one of many in the old cluster, and may lack a quorum. */
+	first->wounded = true;
 	old_agent_stop(step, first);
+	first->wounded = false;
 	return lost;
 }
 
