@@ -194,6 +194,13 @@ void resets_note_opening(const struct host *host)
 	account->mapped = world_now;
 }
 
+/* A running clone hangs while it waits for its turn. */
+static bool has_hung(const struct account *account, const struct host *host)
+{
+	return (account->hung && account->hung + SECOND > world_now) ||
+	       clock_lost(host, SECOND) >= LOST_IN_REVERT;
+}
+
 static void host_resets(struct host *host, const char *why)
 {
 	const struct account *account = &accounts[host->number - 1];
@@ -202,7 +209,7 @@ static void host_resets(struct host *host, const char *why)
 	narrate("host%u is reset because of %s", host->number, why);
 	if (resets_forbidden)
 		fail("host%u is reset because of %s, %s", host->number, why, resets_forbidden);
-	if (!account->lapsed && !(by_watchdog && account->hung && account->hung + SECOND > world_now))
+	if (!account->lapsed && !(by_watchdog && has_hung(account, host)))
 		fail("host%u is reset because of %s, though it is %s", host->number, why,
 		     account->armed ? "in touch with a quorum" : "not armed");
 	reached(by_watchdog ? "a watchdog resets a host" : "a kernel resets its host");

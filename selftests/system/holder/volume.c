@@ -242,6 +242,13 @@ struct node *volume_await_writer(const struct node *former)
 	return last_write.node;
 }
 
+/* "Never resume a snapshot with memory of an armed host." It is not while another one writes. */
+static bool volume_forbids_copy(const struct node *node)
+{
+	return !last_write.node || last_write.node == node || last_write.when + SECOND / 4 < world_now ||
+	       !last_write.node->host->kernel || !tree_find(last_write.node->host, "/sys/block/dm-0");
+}
+
 static void volume_check(void)
 {
 	volume_await_writer(NULL);
@@ -312,7 +319,8 @@ static const struct path paths[] = {
 };
 
 HOLDER(.actions = volume_actions, .paths = paths, .draw = volume_draw, .install = volume_install,
-       .hear = volume_hear, .shut_down = volume_shut_down, .check = volume_check)
+       .hear = volume_hear, .shut_down = volume_shut_down, .forbids_copy = volume_forbids_copy,
+       .check = volume_check)
 
 void volume_use(void)
 {

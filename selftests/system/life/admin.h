@@ -190,13 +190,19 @@ bool mistake_premature_key(struct step *step);
 /* bulk.c */
 bool fault_bulk_writer(struct step *step);
 
-/* revert.c, which a guest lacks, too. Its host must have been revertible since it booted. */
+/* revert.c, which a guest lacks, too. A snapshot is of a host that runs, and is revertible. */
 #pragma weak fault_revert
 #pragma weak fault_running_clone
 struct snapshot *node_snapshot(struct node *node);
 void node_resume(struct node *node, const struct snapshot *snapshot, bool clocks_ran);
 bool fault_revert(struct step *step);
 bool fault_running_clone(struct step *step);
+
+/* holder/stall.c, which it lacks as well. The second judges what a stall costs. */
+#pragma weak fault_stall
+#pragma weak check_stall
+bool fault_stall(struct step *step);
+bool check_stall(struct step *step);
 
 /* faults.c. Cut @host off from all others with a @change of 1, and undo that with -1. */
 void host_isolate(const struct host *host, int change);

@@ -10,6 +10,7 @@
  *	client timed MS [RESERVE]	writes a small key now and then for so long; prints the longest write in ms
  *	client put KEY	writes one large value
  *	client lock	takes and releases a lock for ever
+ *	client hold	takes a lock of its host's own, prints a line, and exits when it loses it
  *	client ledger	compares all keys that were written once with what was acknowledged
  */
 
@@ -369,6 +370,24 @@ static void use_lock(void)
 	}
 }
 
+static int hold_own_lock(void)
+{
+	struct paxos_lock *lock;
+	const char *why;
+	char name[32];
+
+	snprintf(name, sizeof(name), "host%u", this_host->number);
+	lock = paxos_lock_start(client, PAXOS_LOCK_EXCLUSIVE, name, paxos_string(""), LOCK_TTL, NULL, NULL);
+	if (!paxos_lock_wait(lock, 60000))
+		printf("held\n");
+	fflush(stdout);
+	while (paxos_lock_remaining(lock))
+		paxos_client_dispatch(client, 500);
+	paxos_lock_error(lock, &why);
+	fprintf(stderr, "%s\n", why);
+	return 1;
+}
+
 /* Add the items that have a place in the queue at @revision to the *@n *@keys. */
 static int list_queue(uint64_t revision, uint64_t **keys, size_t *n)
 {
@@ -445,6 +464,8 @@ int main(int argc, char **argv)
 		return put_large(argv[2]) ? 1 : 0;
 	if (!strcmp(argv[1], "lock"))
 		use_lock();
+	if (!strcmp(argv[1], "hold"))
+		return hold_own_lock();
 	if (!strcmp(argv[1], "propose"))
 		return propose(atoi(argv[2]), atoi(argv[3]));
 	return strcmp(argv[1], "burst") ? compare_ledger() : burst();

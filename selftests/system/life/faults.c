@@ -461,6 +461,8 @@ const struct action faults[] = {
 	{ "fault: a slow disk", FAULT, 2, fault_slow_disk, .simulated = true },
 	{ "fault: a bulk writer", FAULT, 1, fault_bulk_writer, .simulated = true },
 	{ "fault: a frozen disk", FAULT, 2, fault_frozen_disk },
+	{ "fault: all log disks stall", FAULT, 1, fault_stall, .simulated = true },
+	{ "fault: all log disks stall, on a healthy network", QUIET, 1, check_stall, .simulated = true },
 	{ "fault: a failing disk", FAULT, 2, fault_failing_disk, .simulated = true },
 	{ "fault: a full disk", FAULT, 2, fault_full_disk },
 	{ "fault: allocations fail", FAULT, 2, fault_allocations, .simulated = true },

@@ -118,6 +118,7 @@ struct path {
  * @disable: stop and disable its units, before the host leaves or moves to a new machine
  * @advise: do what the output of "status --check" on a member asks for
  * @expects: does the cluster deserve this one warning, even when all is well?
+ * @forbids_copy: does the manual forbid resuming a snapshot of this host as it is now?
  * @check: wait until everything runs again, after every member has said "fine"
  */
 extern struct holder {
@@ -130,6 +131,7 @@ extern struct holder {
 	void (*disable)(struct node *node);
 	void (*advise)(struct node *node, const char *status);
 	bool (*expects)(const char *warning);
+	bool (*forbids_copy)(const struct node *node);
 	void (*check)(void);
 	bool used;
 	struct holder *next;

@@ -9,16 +9,22 @@
 /* Each snapshot keeps its images from being used again, and there are few to spare. */
 static bool reverting;
 
+static bool may_be_copied(const struct node *node)
+{
+	const struct holder *holder;
+
+	for_each_holder(holder)
+		if (holder->used && holder->forbids_copy && holder->forbids_copy(node))
+			return false;
+	return node->host->kernel && node->host->paused_until <= world_now;
+}
+
 struct snapshot *node_snapshot(struct node *node)
 {
-	struct snapshot *snapshot;
+	struct snapshot *snapshot = snapshot_take(node->host);
 	size_t size;
-	void *units;
+	void *units = units_state(node, &size);
 
-	while (!node->host->kernel || node->host->paused_until > world_now)
-		task_sleep(10 * MILLISECOND);
-	snapshot = snapshot_take(node->host);
-	units = units_state(node, &size);
 	snapshot_add(snapshot, units, size);
 	snapshot_add(snapshot, &node->active, sizeof(node->active));
 	snapshot_add(snapshot, &node->refused, sizeof(node->refused));
@@ -76,11 +82,16 @@ static void node_move_on(struct node *node)
 	task_sleep(SECOND);
 }
 
+static bool is_fit(const struct node *node)
+{
+	return node_is_idle(node) && may_be_copied(node);
+}
+
 static struct node *victim_take(struct step *step)
 {
-	struct node *node = node_pick(step, VOTER, node_is_idle);
+	struct node *node = node_pick(step, VOTER, is_fit);
 
-	if (!node || settings.holders || reverting || !cluster_can_spare())
+	if (!node || reverting || !cluster_can_spare())
 		return NULL;
 	reverting = true;
 	node->busy = true;
@@ -170,6 +181,8 @@ bool fault_running_clone(struct step *step)
 		node_move_on(node);
 	for (turn = 1, turns = 1 + pick(step, 6); turn <= turns; turn++) {
 		task_sleep(pick_time(step, 16 * SECOND));
+		if (!may_be_copied(node))
+			break;
 		leaving = node_snapshot(node);
 		node_retreat(step, node);
 		narrate("the %s of host%u has its turn", turn % 2 ? "clone" : "original", NUMBER(node));

@@ -79,7 +79,7 @@ void clock_freeze(struct host *host, uint64_t duration)
 void clock_revert(struct host *host, uint64_t when)
 {
 	clock_settle(&host->clock, when);
-	clock_note_stop(&host->clock, 3600 * SECOND);
+	clock_note_stop(&host->clock, LOST_IN_REVERT);
 	host->clock.since = world_now;
 }
 

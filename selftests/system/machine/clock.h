@@ -15,6 +15,8 @@
 #define DEADLINE_RAW		(1ULL << 61)
 /* What fencing.md allows for, in parts per million. */
 #define SLEW_MAX		100000
+/* For clock_lost(): after a revert, anything may have happened. */
+#define LOST_IN_REVERT		(3600 * SECOND)
 
 /**
  * struct clock - the clocks of one host
@@ -40,7 +42,7 @@ void clock_freeze(struct host *host, uint64_t duration);
 void clock_revert(struct host *host, uint64_t when);
 /*
  * For how long the clocks have stood still during the last @span that they counted, including
- * the rest of a pause in progress. A revert counts as an hour.
+ * the rest of a pause in progress.
  */
 uint64_t clock_lost(const struct host *host, uint64_t span);
 

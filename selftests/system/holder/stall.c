@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: GPL-2.0
+/* All log disks stall together, as on one array. With a healthy network, nobody loses anything. */
+
+#include <sys/param.h>
+#include "life/checks.h"
+#include "machine/disk.h"
+#include "machine/lun.h"
+#include "service.h"
+#include "volume.h"
+#include "wire.h"
+
+#define LOOK		(100 * MILLISECOND)
+/* The writer pauses for up to 200 ms. */
+#define WRITES_EVERY	SECOND
+/* What has expired in the stall would end by then. */
+#define AFTERMATH	(6 * SECOND)
+
+/* Who had what before the stall. @locks: a client on each member. */
+struct holdings {
+	struct process *locks[HOSTS_MAX], *apps[SERVICES_MAX];
+	struct node *owners[SERVICES_MAX], *writer;
+};
+
+/* Returns for how long. */
+static uint64_t disks_stall(struct step *step)
+{
+	const uint64_t duration = pick(step, 4) ? SECOND + pick(step, 20 * SECOND) :
+						  60 * SECOND + pick(step, 30 * SECOND);
+	struct node *node;
+
+	narrate("all log disks stall for %.3f s", (double)duration / SECOND);
+	for_each_node(node) {
+		node->held = MAX(node->held, world_now + duration);
+		node->host->disk->frozen_until = MAX(node->host->disk->frozen_until, world_now + duration);
+	}
+	return duration;
+}
+
+bool fault_stall(struct step *step)
+{
+	task_sleep(disks_stall(step));
+	return true;
+}
+
+static struct process *lock_take(struct node *node)
+{
+	struct process *client = command_start(node, "client hold");
+	struct patience patience = { 0 };
+
+	while (!client->out.length)
+		if (!patience_left(&patience))
+			fail("host%u does not get a lock of its own", NUMBER(node));
+	return client;
+}
+
+static void holdings_note(struct holdings *holdings)
+{
+	const struct service *service;
+	struct node *node;
+
+	for_each_member(node)
+		holdings->locks[node - nodes] = lock_take(node);
+	if (lun.exists) {
+		resets_await_calm();
+		holdings->writer = volume_await_writer(NULL);
+	}
+	check_fine();
+	for_each_service(service) {
+		node = service->defined ? service_host(service) : NULL;
+		holdings->owners[service - services] = node;
+		holdings->apps[service - services] = node ? unit_main(node, service->apps->name) : NULL;
+	}
+}
+
+static void holdings_check(const struct holdings *holdings)
+{
+	const struct service *service;
+	struct node *node;
+
+	for_each_member(node)
+		if (holdings->locks[node - nodes]->ended)
+			fail("a stall of all log disks costs host%u its lock: %s", NUMBER(node),
+			     last_line(holdings->locks[node - nodes]));
+	if (holdings->writer && (last_write.node != holdings->writer || last_write.when + WRITES_EVERY < world_now))
+		fail("a stall of all log disks costs host%u the volume", NUMBER(holdings->writer));
+	for_each_service(service) {
+		node = holdings->owners[service - services];
+		if (!node)
+			continue;
+		if (service->address && wire_sender(service->address) != node->host)
+			fail("a stall of all log disks costs host%u the address of %s", NUMBER(node), service->name);
+		if (!service_runs_on(service, node) ||
+		    unit_main(node, service->apps->name) != holdings->apps[service - services])
+			fail("a stall of all log disks stops %s on host%u", service->name, NUMBER(node));
+	}
+}
+
+bool check_stall(struct step *step)
+{
+	struct holdings holdings = { 0 };
+	const struct node *node;
+	uint64_t end;
+
+	holdings_note(&holdings);
+	task_sleep(SECOND + pick(step, 2 * SECOND));
+	resets_forbidden = "in a stall of all log disks";
+	for (end = world_now + disks_stall(step) + AFTERMATH; world_now < end; task_sleep(LOOK))
+		holdings_check(&holdings);
+	resets_forbidden = NULL;
+	for_each_member(node)
+		process_signal(holdings.locks[node - nodes], SIGKILL);
+	return true;
+}
