@@ -17,6 +17,7 @@
 struct floating {
 	struct floating_spec spec;
 	int fd;
+	bool queued;
 };
 
 static bool module_loaded(void)
@@ -147,13 +148,20 @@ int floating_update(struct floating *floating, char why[FLOATING_TEXT])
 	const struct floating_spec *spec = &floating->spec;
 	struct paxos_address_request request = {};
 
+	floating->queued = false;
 	if (device_ask(floating->fd, PAXOS_ADDRESS_QUERY, spec, &request, why) ||
 	    (request.state >= PAXOS_ADDRESS_HELD && floating_link_add(spec, why)))
 		return -1;
 	if (request.state == PAXOS_ADDRESS_ANNOUNCED)
 		return 1;
 	snprintf(why, FLOATING_TEXT, "waiting for %s: %s", spec->text, wait_reason(&request));
+	floating->queued = request.state < PAXOS_ADDRESS_HELD && !request.error;
 	return 0;
+}
+
+bool floating_is_queued(const struct floating *floating)
+{
+	return floating->queued;
 }
 
 void floating_close(struct floating *floating)

@@ -7,6 +7,7 @@
  * Unless noted, functions return 0, or -1 (NULL) with a sentence in @why.
  */
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <net/if.h>
 #include <netinet/in.h>
@@ -46,6 +47,8 @@ int floating_fd(const struct floating *floating);
  * Call it at least once a second: it puts back an address that somebody removed.
  */
 int floating_update(struct floating *floating, char why[FLOATING_TEXT]);
+/* At the last update, was it only waiting for its turn at the lock? */
+bool floating_is_queued(const struct floating *floating);
 /* Remove the address and release the lock. Waits at most 0.2 s for the group. Takes NULL. */
 void floating_close(struct floating *floating);
 

@@ -20,10 +20,11 @@ static bool install_filter(struct part *part)
 static enum verdict address_look(struct part *part, struct job *job)
 {
 	(void)job;
-	if (floating_check(&part->spec->address, part->why) || !install_filter(part) ||
-	    (part->started && floating_update(part->floating, part->why) != 1))
+	if (floating_check(&part->spec->address, part->why) || !install_filter(part))
 		return VERDICT_TROUBLE;
-	return VERDICT_GOOD;
+	if (!part->started || floating_update(part->floating, part->why) == 1)
+		return VERDICT_GOOD;
+	return floating_is_queued(part->floating) ? VERDICT_ELSEWHERE : VERDICT_TROUBLE;
 }
 
 static enum verdict address_start(struct part *part, struct job *job)

@@ -251,8 +251,12 @@ static const char *supervise(void)
 		if (!placement_successor(&session.view))
 			alone = looked;
 		if (verdict == VERDICT_FAILED ||
-		    (verdict && strain >= settings->policy.tolerance && looked - alone > 2 * LOOK_MS))
-			return why;
+		    (verdict && strain >= settings->policy.tolerance && looked - alone > 2 * LOOK_MS)) {
+			if (verdict != VERDICT_ELSEWHERE)
+				return why;
+			stop_reason = why;
+			break;
+		}
 		tend_keys(began);
 		reload();
 	}

@@ -65,6 +65,26 @@ SCENARIO(a_frozen_owner_sends_for_four_fifths_of_its_lease_at_most)
 	CHECK(answers(2) && wire_sender(ADDRESS) == &hosts[2]);
 }
 
+/* After it has started over, the owner waits for the end of its own former lease. */
+SCENARIO(a_long_wait_for_the_lock_is_no_failure_of_the_owner)
+{
+	struct snapshot *snapshot;
+
+	hosts[1].revertible = true;
+	start();
+	snapshot = node_snapshot(NODE(1));
+	ON(1, "paxosctl kv put later x");
+	task_sleep(SECOND);
+	NODE(1)->wounded = true;
+	node_resume(NODE(1), snapshot, false);
+	UNTIL(NODE(1)->renewed && !answers(1));
+	for (unsigned int host = 1; host <= 3; host++)
+		hosts[host].disk->frozen_until = world_now + 20 * SECOND;
+	task_sleep(20 * SECOND);
+	UNTIL(answers(1) || answers(2));
+	CHECK(logged(1, "waiting for " ADDRESS) && !logged(1, "failure 1 of"));
+}
+
 SCENARIO(the_old_cluster_keeps_it_until_a_restore_is_confirmed)
 {
 	start();
