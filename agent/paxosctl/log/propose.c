@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 #include "paxosctl/cli/names.h"
 #include "paxosctl/cli/subcommands.h"
+#include "paxosctl/store/kv.h"
 #include "propose.h"
 #include "store_entry.h"
 
@@ -121,66 +119,24 @@ static int print_outcome(uint32_t group, const struct outcome *outcome)
 	return outcome->no_quorum ? EXIT_NO_QUORUM : EXIT_ERROR;
 }
 
-/* Returns the number of bytes read, or -1 after a complaint. */
-static ssize_t read_value(const struct arguments *arguments, const char *path,
-			  uint8_t *value)
+static int find_value(const struct arguments *arguments, struct paxos_bytes *value)
 {
-	bool standard_input = !strcmp(path, "-");
-	size_t length = 0;
-	ssize_t n = 0;
-	int fd = STDIN_FILENO;
-
-	if (!standard_input) {
-		fd = open(path, O_RDONLY | O_CLOEXEC);
-		if (fd < 0) {
-			wrong(arguments, "cannot open '%s': %s", path,
-			      strerror(errno));
-			return -1;
-		}
-	}
-	while (length < VALUE_ROOM) {
-		n = read(fd, value + length, VALUE_ROOM - length);
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n <= 0)
-			break;
-		length += n;
-	}
-	if (n < 0)
-		wrong(arguments, "cannot read '%s': %s", path,
-		      strerror(errno));
-	else if (length == VALUE_ROOM)
-		wrong(arguments, "'%s' holds more than %u bytes, the most that a value may have",
-		      path, PAXOS_NL_VALUE_MAX);
-	if (!standard_input)
-		close(fd);
-	return n < 0 || length == VALUE_ROOM ? -1 : (ssize_t)length;
-}
-
-static int find_value(const struct arguments *arguments, const uint8_t **value,
-		      size_t *length)
-{
-	static uint8_t buffer[VALUE_ROOM];
 	const char *path = argument(arguments, "file");
-	ssize_t n;
 
-	if (!path == !arguments->n_operands) {
-		wrong(arguments, "give the value, or - for standard input, or -f FILE");
-		return -1;
-	}
+	if (!path == !arguments->n_operands)
+		return wrong(arguments, "give the value, or - for standard input, or -f FILE");
 	if (!path && strcmp(arguments->operands[0], "-")) {
-		*value = (const uint8_t *)arguments->operands[0];
-		*length = strlen(arguments->operands[0]);
-		if (*length < VALUE_ROOM)
-			return 0;
-		wrong(arguments, "a value may have %u bytes at most",
-		      PAXOS_NL_VALUE_MAX);
-		return -1;
+		*value = paxos_string(arguments->operands[0]);
+		if (value->length < VALUE_ROOM)
+			return EXIT_FINE;
+		return wrong(arguments, "a value may have %u bytes at most", PAXOS_NL_VALUE_MAX);
 	}
-	n = read_value(arguments, path ? path : "-", buffer);
-	*value = buffer;
-	*length = n;
-	return n < 0 ? -1 : 0;
+	if (value_load(arguments, path ?: "-", value))
+		return EXIT_ERROR;
+	if (value->length < VALUE_ROOM)
+		return EXIT_FINE;
+	return wrong(arguments, "'%s' holds more than %u bytes, the most that a value may have",
+		     path ?: "-", PAXOS_NL_VALUE_MAX);
 }
 
 static struct nl_msg *propose_request(struct kernel *kernel, uint32_t group,
@@ -229,22 +185,22 @@ int run_propose(const struct arguments *arguments)
 	struct outcome outcome;
 	struct kernel *kernel;
 	uint32_t group = 0, timeout;
-	const uint8_t *value;
-	size_t length;
+	struct paxos_bytes value;
 	int result;
 
 	if (argument_timeout(arguments, &timeout) ||
-	    find_value(arguments, &value, &length))
+	    find_value(arguments, &value))
 		return EXIT_ERROR;
-	if (store_entry_is(value, length))
+	if (store_entry_is(value.at, value.length))
 		return wrong(arguments, "a value that begins with PXKV would be an entry of the store: put something in front of it");
 	kernel = view_open(arguments, &group);
 	if (!kernel)
 		return EXIT_ERROR;
-	result = propose_in_time(kernel, group, timeout, value, length,
+	result = propose_in_time(kernel, group, timeout, value.at, value.length,
 				 &outcome) ?
 		 view_complain(arguments, kernel, group) :
 		 print_outcome(group, &outcome);
 	kernel_close(kernel);
+	values_free();
 	return result;
 }

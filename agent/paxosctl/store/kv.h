@@ -38,6 +38,9 @@ int value_given(const struct arguments *arguments, unsigned int i,
 /* The same for the file @path, or for "-". */
 int value_read(const struct arguments *arguments, const char *path,
 	       struct paxos_bytes *value);
+/* The same, but a value that is too long is cut after PAXOS_KV_VALUE_MAX + 1 bytes. */
+int value_load(const struct arguments *arguments, const char *path,
+	       struct paxos_bytes *value);
 void values_free(void);
 /* Returns 0, or -1 after a complaint. */
 int store_open(const struct arguments *arguments, struct store *store);
@@ -45,6 +48,8 @@ int store_open(const struct arguments *arguments, struct store *store);
 int store_open_group(const struct arguments *arguments, uint32_t group,
 		     struct store *store);
 void store_close(struct store *store);
+/* Open the store, call the command's on_store(), and close it. Returns an exit status. */
+int store_run(const struct arguments *arguments);
 /* Explain an error of the library, or 0. Returns an exit status. */
 int store_complain(const struct store *store, int error, const char *text);
 /* Returns EXIT_FINE, or another exit status after a complaint. */

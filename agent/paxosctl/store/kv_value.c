@@ -25,13 +25,10 @@ static int value_take(const struct arguments *arguments, FILE *file, const char 
 	value->length = fread(read->bytes, 1, sizeof(read->bytes), file);
 	if (ferror(file))
 		return wrong(arguments, "cannot read %s: %s", name, strerror(errno));
-	if (value->length > PAXOS_KV_VALUE_MAX)
-		return wrong(arguments, "%s has more than %u bytes, the most that a value may have",
-			     name, PAXOS_KV_VALUE_MAX);
 	return EXIT_FINE;
 }
 
-int value_read(const struct arguments *arguments, const char *path,
+int value_load(const struct arguments *arguments, const char *path,
 	       struct paxos_bytes *value)
 {
 	FILE *file;
@@ -45,6 +42,17 @@ int value_read(const struct arguments *arguments, const char *path,
 	result = value_take(arguments, file, path, value);
 	fclose(file);
 	return result;
+}
+
+int value_read(const struct arguments *arguments, const char *path,
+	       struct paxos_bytes *value)
+{
+	if (value_load(arguments, path, value))
+		return EXIT_ERROR;
+	if (value->length <= PAXOS_KV_VALUE_MAX)
+		return EXIT_FINE;
+	return wrong(arguments, "%s has more than %u bytes, the most that a value may have",
+		     strcmp(path, "-") ? path : "standard input", PAXOS_KV_VALUE_MAX);
 }
 
 int value_given(const struct arguments *arguments, unsigned int i,
