@@ -127,7 +127,7 @@ const struct command commands[] = {
 			 "each member holds, and which answer is the latest.\n"
 			 "Exit status 1 if there is no such key.",
 		.options = kv_get_options,
-		.run = run_kv_get,
+		.on_store = run_kv_get,
 	},
 	{
 		.name = "kv put",
@@ -165,7 +165,7 @@ const struct command commands[] = {
 			 "get KEY, get-prefix PREFIX, get-range KEY END.\n"
 			 "  kv txn if version lock = 0 then put lock me else get lock",
 		.options = kv_txn_options,
-		.run = run_kv_txn,
+		.on_store = run_kv_txn,
 	},
 	{
 		.name = "kv watch",
@@ -222,14 +222,14 @@ const struct command commands[] = {
 		.operands = "",
 		.summary = "List what users and groups may do on this host",
 		.options = timeout_options,
-		.run = run_kv_grants,
+		.on_store = run_kv_grants,
 	},
 	{
 		.name = "kv status",
 		.operands = "",
 		.summary = "Show the revision and the size of the store on this host",
 		.options = timeout_options,
-		.run = run_kv_status,
+		.on_store = run_kv_status,
 	},
 	{
 		.heading = "Locks, queues and services",
@@ -330,7 +330,7 @@ const struct command commands[] = {
 		.most = 1000,
 		.summary = "List queues with their depth and oldest item",
 		.options = timeout_options,
-		.run = run_queue_list,
+		.on_store = run_queue_list,
 	},
 	{
 		.name = "queue len",
@@ -565,7 +565,8 @@ const struct command commands[] = {
 			 "off. It runs no FenceCommand. For a copy, it means that the copy reaches none\n"
 			 "of the original's disks, addresses and power switches.",
 		.options = confirm_options,
-		.run = run_confirm,
+		.on_store = run_confirm,
+		.reserve = true,
 	},
 	{
 		.name = "resume",
@@ -595,7 +596,7 @@ const struct command commands[] = {
 		.summary = "Show where services run, and their standbys",
 		.about = "Services are defined in /etc/paxos/NAME.failover: see paxos-failover(8).",
 		.options = failover_options,
-		.run = run_failover_list,
+		.on_store = run_failover_list,
 	},
 	{
 		.name = "failover move",
@@ -607,7 +608,8 @@ const struct command commands[] = {
 		.about = "HOST is a member id, a host name or self; the default is the best standby. Waits\n"
 			 "until the service runs there. Nothing is stopped unless HOST is a fit standby.",
 		.options = failover_options,
-		.run = run_failover_move,
+		.on_store = run_failover_move,
+		.reserve = true,
 	},
 	{
 		.name = "failover prefer",
@@ -618,7 +620,8 @@ const struct command commands[] = {
 		.about = "The service returns to HOST once that has been a fit standby for 30 s, unless it\n"
 			 "has failed there. Give none as HOST to remove the preference.",
 		.options = failover_options,
-		.run = run_failover_prefer,
+		.on_store = run_failover_prefer,
+		.reserve = true,
 	},
 	{
 		.name = "failover drain",
@@ -630,7 +633,8 @@ const struct command commands[] = {
 		.about = "Waits until they run elsewhere. A service without a fit standby stays, and the\n"
 			 "command fails. The host remains drained, even after a reboot, until --off.",
 		.options = failover_drain_options,
-		.run = run_failover_drain,
+		.on_store = run_failover_drain,
+		.reserve = true,
 	},
 	{
 		.name = "failover retry",
@@ -641,7 +645,8 @@ const struct command commands[] = {
 		.about = "A host on which a service has failed three times does not start it again\n"
 			 "until then.",
 		.options = failover_retry_options,
-		.run = run_failover_retry,
+		.on_store = run_failover_retry,
+		.reserve = true,
 	},
 	{
 		.name = "failover forget",
@@ -651,7 +656,8 @@ const struct command commands[] = {
 		.summary = "Forget a service that is stopped on all hosts",
 		.about = "Until then, status --check reports that it is not running.",
 		.options = failover_options,
-		.run = run_failover_forget,
+		.on_store = run_failover_forget,
+		.reserve = true,
 	},
 	{
 		.heading = "Shared storage",
@@ -719,7 +725,7 @@ const struct command commands[] = {
 		.about = "A volume whose holder is to be fenced cannot be opened yet. TOKEN is higher for\n"
 			 "every later holder. Exit status 2 if there was no quorum.",
 		.options = timeout_options,
-		.run = run_volume_list,
+		.on_store = run_volume_list,
 	},
 	{
 		.name = "fence",
@@ -730,7 +736,7 @@ const struct command commands[] = {
 			 "kernel restarts it before others take over its locks. Use --off to confirm that\n"
 			 "a host is powered off, if neither a watchdog nor FenceCommand can.",
 		.options = fence_options,
-		.run = run_fence,
+		.on_store = run_fence,
 	},
 	{
 		.name = "maintenance",

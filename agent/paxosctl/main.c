@@ -5,6 +5,7 @@
 #include <string.h>
 #include "paxosctl/cli/command.h"
 #include "paxosctl/cli/print.h"
+#include "paxosctl/store/kv.h"
 
 static void no_command(int argc, char **argv)
 {
@@ -107,7 +108,7 @@ int main(int argc, char **argv)
 		help_print(command);
 		result = EXIT_FINE;
 	} else {
-		result = command->run(&arguments);
+		result = command->run ? command->run(&arguments) : store_run(&arguments);
 	}
 	return print_flush() ? EXIT_ERROR : result;
 }

@@ -36,6 +36,7 @@ struct option_spec {
 #define OPTION_END { NULL, 0, NULL, NULL }
 
 struct arguments;
+struct store;
 
 /**
  * struct command - a subcommand
@@ -48,6 +49,8 @@ struct arguments;
  * @about: more text for its own --help, or NULL
  * @options: ended by OPTION_END; every command also has --json and --help
  * @run: do it; returns an exit status
+ * @on_store: instead of @run, for a command that begins by opening the store
+ * @reserve: that must work in a store that is full, or flooded with requests
  */
 struct command {
 	const char *heading;
@@ -60,6 +63,8 @@ struct command {
 	const char *about;
 	const struct option_spec *options;
 	int (*run)(const struct arguments *arguments);
+	int (*on_store)(struct store *store);
+	bool reserve;
 };
 
 struct argument {

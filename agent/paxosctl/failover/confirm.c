@@ -238,28 +238,23 @@ static int confirm(struct store *store, const struct inert *inert)
 	return result;
 }
 
-int run_confirm(const struct arguments *arguments)
+int run_confirm(struct store *store)
 {
-	struct store store;
 	struct inert inert;
 	int result;
 
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	paxos_client_set_reserve(store.client, PAXOS_KV_RESERVE_ALL);
-	result = check(&store, &inert);
+	result = check(store, &inert);
 	if (!result && inert.mod)
-		result = confirm(&store, &inert);
+		result = confirm(store, &inert);
 	if (!result && print_json) {
 		json_put_object(NULL);
-		json_number("group", store.group);
+		json_number("group", store->group);
 		json_bool("changed", inert.mod);
 		json_end();
 	} else if (!result) {
-		print("group %" PRIu32 ": %s\n", store.group, inert.mod ?
+		print("group %" PRIu32 ": %s\n", store->group, inert.mod ?
 		      "confirmed: fencing, volumes, addresses and services may start" :
 		      "there is nothing to confirm");
 	}
-	store_close(&store);
 	return result;
 }

@@ -164,7 +164,7 @@ static int await_report(struct store *store, const char *name, uint8_t host)
 	return result;
 }
 
-static int move(struct store *store)
+int run_failover_move(struct store *store)
 {
 	const struct arguments *arguments = store->arguments;
 	const char *name = store->arguments->operands[0];
@@ -195,7 +195,7 @@ static int move(struct store *store)
 		     placement_obstacle(&service, to, why) ?: "see its journal");
 }
 
-static int prefer(struct store *store)
+int run_failover_prefer(struct store *store)
 {
 	const char *name = store->arguments->operands[0];
 	const char *host = store->arguments->operands[1];
@@ -230,7 +230,7 @@ static int await_departures(struct store *store, const struct paxos_result *list
 	return worst;
 }
 
-static int drain(struct store *store)
+int run_failover_drain(struct store *store)
 {
 	const bool off = argument(store->arguments, "off");
 	struct paxos_result *list;
@@ -274,7 +274,7 @@ static int confirm_stop(struct store *store, const char *name)
 	}, 2);
 }
 
-static int retry(struct store *store)
+int run_failover_retry(struct store *store)
 {
 	const char *name = store->arguments->operands[0];
 	int result = read_service(store, name);
@@ -287,7 +287,7 @@ static int retry(struct store *store)
 	return result;
 }
 
-static int forget(struct store *store)
+int run_failover_forget(struct store *store)
 {
 	const char *name = store->arguments->operands[0];
 	int result = read_keys(store, name, PAXOS_VOLUME_LOCK);
@@ -302,42 +302,4 @@ static int forget(struct store *store)
 	if (!result)
 		tell("%s is forgotten\n", name);
 	return result;
-}
-
-static int with_store(const struct arguments *arguments, int (*command)(struct store *store))
-{
-	struct store store;
-	int result;
-
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	paxos_client_set_reserve(store.client, PAXOS_KV_RESERVE_ALL);
-	result = command(&store);
-	store_close(&store);
-	return result;
-}
-
-int run_failover_move(const struct arguments *arguments)
-{
-	return with_store(arguments, move);
-}
-
-int run_failover_prefer(const struct arguments *arguments)
-{
-	return with_store(arguments, prefer);
-}
-
-int run_failover_drain(const struct arguments *arguments)
-{
-	return with_store(arguments, drain);
-}
-
-int run_failover_retry(const struct arguments *arguments)
-{
-	return with_store(arguments, retry);
-}
-
-int run_failover_forget(const struct arguments *arguments)
-{
-	return with_store(arguments, forget);
 }

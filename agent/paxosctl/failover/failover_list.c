@@ -109,26 +109,23 @@ static unsigned int print_services(const struct paxos_result *list, const char *
 	return n;
 }
 
-int run_failover_list(const struct arguments *arguments)
+int run_failover_list(struct store *store)
 {
+	const struct arguments *arguments = store->arguments;
 	const char *only = arguments->n_operands ? arguments->operands[0] : NULL;
 	const struct paxos_result *list;
-	struct store store;
 	struct inert inert;
 	int result;
 
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	list = placement_list(store.client, NULL, 0);
-	result = store_complain(&store, list->error, list->text);
+	list = placement_list(store->client, NULL, 0);
+	result = store_complain(store, list->error, list->text);
 	if (!result && !print_services(list, only)) {
 		if (only)
 			result = wrong(arguments, "no service is called '%s'", only);
 		else if (!print_json)
 			print("no service is defined: see paxos-failover(8)\n");
 	}
-	if (!result && !inert_read(store.client, PAXOS_F_LOCAL, &inert)->error)
+	if (!result && !inert_read(store->client, PAXOS_F_LOCAL, &inert)->error)
 		fence_print_inert(&inert);
-	store_close(&store);
 	return result;
 }

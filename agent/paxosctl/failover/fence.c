@@ -370,26 +370,22 @@ static int off(struct store *store, const struct fence_view *view, const char *h
 	return wrong(store->arguments, "host %u need not be fenced", id);
 }
 
-int run_fence(const struct arguments *arguments)
+int run_fence(struct store *store)
 {
-	const char *host = argument(arguments, "off");
+	const char *host = argument(store->arguments, "off");
 	static struct fence_view view;
-	struct store store;
 	int result;
 
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	view.group = store.group;
-	result = store_call(&store,
+	view.group = store->group;
+	result = store_call(store,
 			    &(struct paxos_request){ .op = PAXOS_OP_FENCE_GET });
 	if (!result) {
-		take_self(&view, store.result);
-		result = fence_find_hosts(&store, &view);
+		take_self(&view, store->result);
+		result = fence_find_hosts(store, &view);
 		if (!host)
 			fence_print(&view);
 		else if (!result)
-			result = off(&store, &view, host);
+			result = off(store, &view, host);
 	}
-	store_close(&store);
 	return result;
 }

@@ -168,24 +168,20 @@ static void print_standbys(struct store *store)
 	}
 }
 
-int run_volume_list(const struct arguments *arguments)
+int run_volume_list(struct store *store)
 {
 	static struct fence_view view;
 	struct volumes volumes;
-	struct store store;
 	uint64_t revision;
 	int result;
 
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	result = volumes_get(&store, NULL, &volumes, &view, &revision);
+	result = volumes_get(store, NULL, &volumes, &view, &revision);
 	if (!result) {
 		volumes_print(&volumes, &view);
 		fence_print_inert(&view.inert);
 	}
 	if (!result && !print_json)
-		print_standbys(&store);
+		print_standbys(store);
 	free(volumes.list);
-	store_close(&store);
 	return result;
 }

@@ -39,6 +39,20 @@ void store_close(struct store *store)
 	values_free();
 }
 
+int store_run(const struct arguments *arguments)
+{
+	struct store store;
+	int result;
+
+	if (store_open(arguments, &store))
+		return EXIT_ERROR;
+	if (arguments->command->reserve)
+		paxos_client_set_reserve(store.client, PAXOS_KV_RESERVE_ALL);
+	result = arguments->command->on_store(&store);
+	store_close(&store);
+	return result;
+}
+
 /* Also say what the group waits for, if it still waits. */
 static int not_chosen(const struct store *store, bool unknown, const char *why)
 {
@@ -243,8 +257,9 @@ static int get_quorum(const struct arguments *arguments, struct store *store)
 			   result->error ? 0 : result->revision);
 }
 
-static int get(const struct arguments *arguments, struct store *store)
+int run_kv_get(struct store *store)
 {
+	const struct arguments *arguments = store->arguments;
 	bool prefix = argument(arguments, "prefix");
 	const char *after = argument(arguments, "after");
 	struct getting getting = { argument(arguments, "raw"), 0 };
@@ -276,17 +291,5 @@ static int get(const struct arguments *arguments, struct store *store)
 	result = list(store, &request, take_pair, &getting);
 	if (!result && !getting.found && !prefix)
 		return wrong(arguments, "no such key");
-	return result;
-}
-
-int run_kv_get(const struct arguments *arguments)
-{
-	struct store store;
-	int result;
-
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	result = get(arguments, &store);
-	store_close(&store);
 	return result;
 }

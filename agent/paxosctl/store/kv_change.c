@@ -301,34 +301,31 @@ static int parse_txn(struct words *words)
 	return result;
 }
 
-int run_kv_txn(const struct arguments *arguments)
+int run_kv_txn(struct store *store)
 {
-	struct store store;
+	const struct arguments *arguments = store->arguments;
 	struct words words = {
 		.arguments = arguments,
 		.section = PAXOS_KV_SECTION_IF,
-		.store = &store,
+		.store = store,
 	};
 	size_t i;
 	int result;
 
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
 	words.items = calloc(arguments->n_operands + 1, sizeof(*words.items));
 	if (!words.items)
 		abort();
 	result = parse_txn(&words) ?:
-		 store_txn(&store, words.items, words.n_items);
+		 store_txn(store, words.items, words.n_items);
 	if (!result) {
-		for (i = 0; i < store.result->n_pairs; i++)
-			pair_print(&store.result->pairs[i]);
-		print_changed(store.result, true);
+		for (i = 0; i < store->result->n_pairs; i++)
+			pair_print(&store->result->pairs[i]);
+		print_changed(store->result, true);
 	}
-	if (!result && store.result->more)
+	if (!result && store->result->more)
 		result = wrong(arguments,
 			       "the result is too large for one reply");
 	free(words.items);
-	store_close(&store);
 	return result;
 }
 

@@ -52,22 +52,18 @@ static void take_row(void *context, const struct paxos_grant *grant)
 	table_maybe(table, (struct maybe){ grant->write, grant->quota });
 }
 
-int run_kv_grants(const struct arguments *arguments)
+int run_kv_grants(struct store *store)
 {
 	struct table table = { .columns = 4, .right = 1 << 3 };
-	struct store store;
 	int error;
 
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
 	/* A module that is not loaded has none. */
-	paxos_client_set_autoload(store.client, false);
-	error = paxos_grants_each(store.client, print_json ? take_json : take_row, &table);
+	paxos_client_set_autoload(store->client, false);
+	error = paxos_grants_each(store->client, print_json ? take_json : take_row, &table);
 	if (table.n_cells)
 		table_print(&table, "");
-	error = error == -ENOPROTOOPT ? EXIT_FINE :
-		store_complain(&store, error, error == -EOPNOTSUPP ? MODULE_TOO_OLD :
-								     strerror(-error));
-	store_close(&store);
-	return error;
+	if (error == -ENOPROTOOPT)
+		return EXIT_FINE;
+	return store_complain(store, error,
+			      error == -EOPNOTSUPP ? MODULE_TOO_OLD : strerror(-error));
 }

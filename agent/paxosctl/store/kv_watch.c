@@ -184,16 +184,11 @@ static void print_status(const struct paxos_result *status)
 	print(info->full ? ", full\n" : "\n");
 }
 
-int run_kv_status(const struct arguments *arguments)
+int run_kv_status(struct store *store)
 {
-	struct store store;
-	int result;
+	const int result = store_call(store, &(struct paxos_request){ .op = PAXOS_OP_INFO });
 
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	result = store_call(&store, &(struct paxos_request){ .op = PAXOS_OP_INFO });
 	if (!result)
-		print_status(store.result);
-	store_close(&store);
+		print_status(store->result);
 	return result;
 }

@@ -92,18 +92,15 @@ static int list_all(struct store *store, struct table *table)
 	return result;
 }
 
-int run_queue_list(const struct arguments *arguments)
+int run_queue_list(struct store *store)
 {
+	const struct arguments *arguments = store->arguments;
 	struct table table = { .columns = 7, .right = 0x3e };
-	struct store store;
 	int result;
 
-	if (store_open(arguments, &store))
-		return EXIT_ERROR;
-	result = arguments->n_operands ? EXIT_FINE : list_all(&store, &table);
+	result = arguments->n_operands ? EXIT_FINE : list_all(store, &table);
 	for (unsigned int i = 0; i < arguments->n_operands && !result; i++)
-		result = list_one(&store, &table, arguments->operands[i]);
+		result = list_one(store, &table, arguments->operands[i]);
 	table_print(&table, "");
-	store_close(&store);
 	return result;
 }

@@ -324,7 +324,7 @@ static void help_fits_a_terminal(void **state)
 	help_print(NULL);
 	help_all();
 	for (command = commands; command->name; command++) {
-		assert_non_null(command->run);
+		assert_true(!command->run != !command->on_store);
 		assert_non_null(command->operands);
 		help_print(command);
 	}
