@@ -119,7 +119,7 @@ static enum fence_program program_state(const struct fence *fence,
 					const struct dead *dead)
 {
 	if (dead->off)
-		return PROGRAM_OFF;
+		return clock_ms(CLOCK_MONOTONIC) >= dead->drained_at ? PROGRAM_OFF : PROGRAM_RUNS;
 	if (dead->program.pid)
 		return PROGRAM_RUNS;
 	if (!dead->claim || !dead->claimant ||
@@ -228,6 +228,17 @@ static void run_program(struct fence *fence, struct dead *dead)
 	program_failed(fence, dead);
 }
 
+/*
+ * It can send no more writes, but a disk finishes those that it has taken. A host that was
+ * reset sent its last one a fifth of its lease ago; others get that time now.
+ */
+static void drain(struct dead *dead)
+{
+	if (!dead->drained_at)
+		dead->drained_at = clock_ms(CLOCK_MONOTONIC) +
+				   (dead->host.watchdog_ms ? 0 : dead->host.lease_ms / 5);
+}
+
 static void look_at_program(struct fence *fence, struct dead *dead)
 {
 	int result = program_look(&dead->program);
@@ -236,6 +247,7 @@ static void look_at_program(struct fence *fence, struct dead *dead)
 		program_failed(fence, dead);
 	} else if (!result) {
 		dead->off = true;
+		drain(dead);
 		say_notice("host %u (%s) is off: FenceCommand has confirmed it",
 			   dead->host.id, dead->host.name);
 	}
@@ -276,17 +288,10 @@ static void await_program(struct fence *fence, struct dead *dead)
 			id);
 }
 
-/*
- * Preempting does not abort writes that a disk has already taken. A host that was
- * reset sent its last one a fifth of its lease ago; others get that time now.
- */
 static void preempt(struct fence *fence, struct dead *dead, char why[FENCE_WHY])
 {
-	const struct fence_host *host = &dead->host;
-
-	if (!dead->drained_at && disks_refuse(fence->disks, host, why, FENCE_WHY))
-		dead->drained_at = clock_ms(CLOCK_MONOTONIC) +
-				   (host->watchdog_ms ? 0 : host->lease_ms / 5);
+	if (!dead->drained_at && disks_refuse(fence->disks, &dead->host, why, FENCE_WHY))
+		drain(dead);
 	if (!dead->drained_at)
 		return;
 	dead->look.preempted = clock_ms(CLOCK_MONOTONIC) >= dead->drained_at;

@@ -29,8 +29,8 @@
  * @program: the FenceCommand, if it runs here
  * @off: it has confirmed that the host is off
  * @again: when to run it again, after it has failed
- * @drained_at: when the disks, which refuse it, are done with its writes; 0: they
- *              do not refuse it yet
+ * @drained_at: when the disks are done with its writes; 0: it is not known to be off,
+ *              and they do not refuse it yet
  * @why: what its fencing waits for; protected by fence.said
  * @seen, @claim_seen: its keys were found in this look
  */
