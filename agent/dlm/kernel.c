@@ -113,7 +113,7 @@ static const char *next(DIR *directory)
 static bool is_empty(const char *path)
 {
 	DIR *directory = opendir(path);
-	const bool empty = !next(directory);
+	const bool empty = directory ? !next(directory) : errno == ENOENT;
 
 	if (directory)
 		closedir(directory);

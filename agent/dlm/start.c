@@ -152,6 +152,7 @@ static int start_fence(struct dlm *dlm, char *error, size_t size)
 		.lease_ms = settings->lease,
 		.freezes = settings->freezes,
 		.pausable = dlm->pausable,
+		.no_lockspaces = !kernel_in_use(),
 		.watchdog = settings->watchdog[0] ? settings->watchdog : NULL,
 		.command = settings->command[0] ? settings->command : NULL,
 		.options = (const char *const *)settings->options,

@@ -88,35 +88,57 @@ static int find_former(void *context, const struct store_pair *pair)
 	return 0;
 }
 
-/*
- * The group has one member with this id, and this is it. So if it had another life
- * before, that one has ended, and others need not wait for its lease.
- */
-static int end_former(struct fence *fence, char *error, size_t size)
+static int check_former(struct fence *fence, struct former *former, char *error, size_t size)
 {
 	struct store *store = &fence->calls;
-	struct former former = { .fence = fence };
-	int result = store_list(store, FENCE_HOST_KEYS, true, find_former,
-				&former);
+	const int result = store_list(store, FENCE_HOST_KEYS, true, find_former, former);
 
 	if (result) {
 		snprintf(error, size, "cannot use the store: %s", store->error);
 		return result;
 	}
-	if (!former.lease)
+	if (!former->lease || former->host.life == fence->self.life ||
+	    !strcmp(former->host.name, fence->self.name))
 		return 0;
-	if (former.host.life != fence->self.life &&
-	    strcmp(former.host.name, fence->self.name)) {
-		snprintf(error, size, "host %u is already registered, under the name %s: is this disk or configuration a copy of another host's?",
-			 fence->self.id, former.host.name);
-		return -EEXIST;
-	}
-	result = lease_revoke(store, former.lease);
-	if (!result || result == -EKEYEXPIRED)
-		return 0;
-	snprintf(error, size, "cannot end this host's former lease: %s",
-		 store->error);
-	return result;
+	snprintf(error, size, "host %u is already registered, under the name %s: is this disk or configuration a copy of another host's?",
+		 fence->self.id, former->host.name);
+	return -EEXIST;
+}
+
+static int end_lease(struct store *store, uint64_t lease)
+{
+	const int result = lease_revoke(store, lease);
+
+	return result == -EKEYEXPIRED ? 0 : result;
+}
+
+/* The host is not armed. A record that outlasted @lease would get it switched off. */
+static int end_own_lease(struct store *store, uint64_t lease)
+{
+	char key[FENCE_KEY_MAX];
+	int result;
+
+	snprintf(key, sizeof(key), PAXOS_KEYS_FENCE "%" PRIu64, lease);
+	result = store_txn(store, NULL, 0, &(struct store_change){ .key = key }, 1);
+	return result < 0 ? result : end_lease(store, lease);
+}
+
+/*
+ * The group has one member with this id, and this is it. So if it had another life before, that
+ * one has ended, and others need not wait for its lease. They must first see the new one, or
+ * they would switch this host off.
+ */
+static int replace_former(struct fence *fence, const struct former *former)
+{
+	struct store *store = &fence->calls;
+	int result;
+
+	if (former->lease && former->host.life == fence->self.life)
+		return end_own_lease(store, former->lease) ?: fence_renew(fence, store);
+	result = fence_renew(fence, store);
+	if (result || !former->lease || former->lease == fence->lease)
+		return result;
+	return end_lease(store, former->lease);
 }
 
 /* Nothing here waits for the group: once it is open, the watchdog may be impossible to stop. */
@@ -158,14 +180,15 @@ static int begin(struct fence *fence, char *error, size_t size)
 {
 	const char *device = fence->settings.watchdog ?: WATCHDOG_DEVICE;
 	struct store *store = &fence->calls;
+	struct former former = { .fence = fence };
 	struct lease_state state;
 	int result;
 
 	lease_state(store, &state);
-	result = check_settings(fence, error, size) ?: end_former(fence, error, size);
+	result = check_settings(fence, error, size) ?: check_former(fence, &former, error, size);
 	if (result)
 		return result;
-	result = fence_renew(fence, store);
+	result = replace_former(fence, &former);
 	if (!result && !state.watchdog)
 		start_watchdog(fence, device);
 	/* nothing relies on the lease yet, so a new one is quicker than changing its time */
@@ -219,7 +242,7 @@ static int clear(struct fence *fence)
 	}
 	if (watchdog >= 0)
 		watchdog_stop(watchdog);
-	return lease_keep(store, 0) ?: lease_revoke(store, state.lease);
+	return lease_keep(store, 0) ?: end_own_lease(store, state.lease);
 }
 
 /*
@@ -420,6 +443,9 @@ int fence_start(struct fence **to, const struct fence_settings *settings,
 		 hold(fence, error, size);
 	if (!result)
 		result = -pthread_create(&fence->thread, NULL, fence_run, fence);
+	/* A host whose store is stuck must be disarmed to start over. The kernel refuses that for a volume. */
+	if (result && settings->no_lockspaces && fence->calls.client)
+		lease_arm(&fence->calls, false);
 	if (result)
 		fence_free(fence, false);
 	else

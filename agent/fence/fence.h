@@ -36,6 +36,7 @@ struct fence;
  * @lease_ms: Lease
  * @freezes: OnQuorumLoss = freeze
  * @pausable: this is a virtual machine, and NeverPaused is not set
+ * @no_lockspaces: only the kernel's own locks may still need this host to be armed
  * @watchdog: Watchdog; NULL: the first one there is
  * @command: FenceCommand; NULL: none
  * @options: FenceOption, lines for @command. "{id}" stands for the id of the
@@ -53,6 +54,7 @@ struct fence_settings {
 	uint32_t lease_ms;
 	bool freezes;
 	bool pausable;
+	bool no_lockspaces;
 	const char *watchdog;
 	const char *command;
 	const char *const *options;
