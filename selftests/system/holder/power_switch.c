@@ -3,8 +3,6 @@
 
 #include <string.h>
 #include "machine/file.h"
-#include "machine/lun.h"
-#include "machine/watchdog.h"
 #include "volume.h"
 
 struct power_switch power_switch;
@@ -36,9 +34,6 @@ PROGRAM(fence_switch, "fence_switch")
 	if (host->kernel)
 		reached("the power switch hits a host that runs");
 	host_cut_power(host);
-	/* A hypervisor cannot end a machine that has I/O in flight. */
-	if (hosts_are_virtual)
-		lun_drain(host);
 	process_sleep(draw(power_switch.delay));
 	return 0;
 }

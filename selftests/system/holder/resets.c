@@ -45,6 +45,9 @@ static struct account {
 
 const char *resets_forbidden;
 static uint64_t looks;
+/* When anything but a log disk was last at fault; and whether all was well for a while after that. */
+static uint64_t troubled;
+static bool only_disks_stall;
 
 static bool is_paused(const struct node *node)
 {
@@ -74,10 +77,14 @@ static bool runs(const struct process *process)
 	return process && process->ready && !process->dying && !process->ended && !process->stopped;
 }
 
+static bool is_well_but_for_stalls(const struct node *node)
+{
+	return is_present(node) && runs(node->agent) && !node->wounded && node->troubled < world_now;
+}
+
 static bool is_well(const struct node *node)
 {
-	return is_present(node) && runs(node->agent) && !node->wounded && node->held < world_now &&
-	       node->troubled < world_now;
+	return is_well_but_for_stalls(node) && node->held < world_now;
 }
 
 static bool is_lossy(const struct node *from, const struct node *to)
@@ -85,10 +92,22 @@ static bool is_lossy(const struct node *from, const struct node *to)
 	return network.loss_one_in || network.loss[NUMBER(from)][NUMBER(to)];
 }
 
-/* Is there a majority without @lost, which may be NULL, on a network that works without it? */
-static bool has_quorum_without(const struct node *lost)
+/* @lost may be NULL. */
+static bool network_works_without(const struct node *lost)
 {
 	const struct node *from, *to;
+
+	for_each_member(from)
+		for_each_member(to)
+			if (from != to && from != lost && to != lost && from->host->kernel && to->host->kernel &&
+			    (network.blocked[NUMBER(from)][NUMBER(to)] || is_lossy(from, to)))
+				return false;
+	return true;
+}
+
+static bool has_quorum_without(const struct node *lost)
+{
+	const struct node *from;
 	int margin = 0;
 
 	for_each_member(from) {
@@ -96,12 +115,24 @@ static bool has_quorum_without(const struct node *lost)
 			margin--;
 		else
 			margin += from->role == VOTER;
-		for_each_member(to)
-			if (from != to && from != lost && to != lost && from->host->kernel &&
-			    to->host->kernel && (network.blocked[NUMBER(from)][NUMBER(to)] || is_lossy(from, to)))
-				return false;
 	}
-	return margin > 0;
+	return margin > 0 && network_works_without(lost);
+}
+
+/* A leader renews leases without any disk, but an election or a change of a lease needs them. */
+static void stalls_update(void)
+{
+	struct node *node;
+	bool all_well = true;
+
+	for_each_member(node) {
+		if (!is_well_but_for_stalls(node) || node->role != VOTER || !runs(unit_main(node, DLM_UNIT)))
+			troubled = world_now;
+		all_well &= is_well(node);
+	}
+	if (!network_works_without(NULL))
+		troubled = world_now;
+	only_disks_stall = troubled + SETTLING < world_now && (only_disks_stall || all_well);
 }
 
 static bool is_in_touch(const struct node *node)
@@ -110,6 +141,8 @@ static bool is_in_touch(const struct node *node)
 
 	if (!is_present(node) || node->role == SPARE)
 		return false;
+	if (only_disks_stall)
+		return true;
 	for_each_member(other)
 		if (has_quorum_without(other == node ? NULL : other))
 			return true;
@@ -179,6 +212,7 @@ static void resets_watch(void *context)
 	struct node *node;
 
 	for (;; looks++) {
+		stalls_update();
 		for_each_node(node)
 			account_update(node);
 		task_sleep(LOOK);

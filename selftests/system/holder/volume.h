@@ -33,7 +33,8 @@ void volume_disable(struct node *node);
 /* Wait until a host other than @former, which may be NULL, writes. Returns that host. */
 struct node *volume_await_writer(const struct node *former);
 
-/* volume_runbooks.c */
+/* volume_runbooks.c. @node, or every host, loses its network for a while. */
+void outage(const struct node *node, uint64_t duration);
 extern const struct action volume_actions[];
 
 /* writer.c: what the shared disk has seen. @node has written last, at @when. */

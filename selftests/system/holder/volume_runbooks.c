@@ -7,9 +7,6 @@
 #include "machine/network.h"
 #include "volume.h"
 
-/* "Only a disk that takes longer than a fifth of the lease for a write could do harm." */
-#define SLOW_WRITE_MAX (1500 * MILLISECOND)
-
 static double seconds(uint64_t time)
 {
 	return (double)time / SECOND;
@@ -100,7 +97,7 @@ static void links_block(const struct node *node, int change)
 				link_block(NUMBER(from), NUMBER(to), TRAFFIC_ALL, change);
 }
 
-static void outage(const struct node *node, uint64_t duration)
+void outage(const struct node *node, uint64_t duration)
 {
 	if (node)
 		narrate("host%u loses its network for %.3f s", NUMBER(node), seconds(duration));
@@ -119,14 +116,19 @@ static bool fault_long_outage(struct step *step)
 
 static bool fault_slow_lun(struct step *step)
 {
-	const uint64_t usual = lun.latency;
+	const uint64_t duration = pick(step, 40 * SECOND);
+	const struct node *node = victim(step);
 
-	if (usual == SLOW_WRITE_MAX)
+	if (!node)
 		return false;
-	narrate("the shared disk takes up to %.1f s for a command", seconds(SLOW_WRITE_MAX));
-	lun.latency = SLOW_WRITE_MAX;
-	task_sleep(pick(step, 40 * SECOND));
-	lun.latency = usual;
+	narrate("the shared disk takes up to %.1f s for a command of host%u, for %.3f s", seconds(LUN_SLOW),
+		NUMBER(node), seconds(duration));
+	lun.slow[NUMBER(node)]++;
+	if (pick(step, 2))
+		outage(node, duration);
+	else
+		task_sleep(duration);
+	lun.slow[NUMBER(node)]--;
 	return true;
 }
 

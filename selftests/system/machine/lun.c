@@ -25,7 +25,7 @@ static struct write {
 
 uint64_t lun_answer(void)
 {
-	return world_now + 50 * MICROSECOND + draw(lun.latency);
+	return world_now + 50 * MICROSECOND + draw(lun.slow[this_host->number] ? LUN_SLOW : lun.latency);
 }
 
 static void write_ends(struct alarm *alarm)
@@ -58,17 +58,6 @@ void lun_log_in(void)
 	for_each_write(write)
 		if (write->tenure.host == this_host->number && alarm_cancel(&write->alarm))
 			lun.written(write->tenure);
-}
-
-void lun_drain(const struct host *host)
-{
-	const struct write *write;
-	uint64_t end = world_now;
-
-	for_each_write(write)
-		if (write->tenure.host == host->number && write->alarm.position)
-			end = MAX(end, write->alarm.when);
-	task_sleep(end - world_now);
 }
 
 /* Returns whether any host had it. The reservation ends with the last key. */

@@ -11,8 +11,10 @@
 
 #define LUN_DEVICE	"/dev/sda"
 #define LUN_SECTORS	8
+/* Less than a fifth of the lease by a fast clock, which fencing.md allows for a write. */
+#define LUN_SLOW	(1600 * MILLISECOND)
 
-/* Whose write it is: a @host, and the how-manieth mapping of the disk in this life. */
+/* Whose write it is: a @host, and the serial number of its @mapping of the disk. */
 struct tenure {
 	unsigned int host, mapping;
 };
@@ -22,6 +24,7 @@ struct tenure {
  * @exists: the hosts find it when they boot
  * @reserves: it has persistent reservations, of the type "write exclusive, all registrants"
  * @latency: the longest that a command takes
+ * @slow: by host: while a fault counts here, that is LUN_SLOW
  * @reserved: only hosts that have a key may write
  * @keys: by host; 0: it is not registered
  * @attention: by host: the next command about reservations only says that they have changed
@@ -32,6 +35,7 @@ struct tenure {
 extern struct lun {
 	bool exists, reserves;
 	uint64_t latency;
+	unsigned int slow[HOSTS_MAX + 1];
 	bool reserved;
 	uint64_t keys[HOSTS_MAX + 1];
 	bool attention[HOSTS_MAX + 1];
@@ -44,8 +48,6 @@ extern struct lun {
 void lun_log_in(void);
 /* Begins a write. Returns when that ends, as world_now; or 0 after a reservation conflict. */
 uint64_t lun_write(unsigned int mapping);
-/* Wait until the disk has finished all that @host has sent. */
-void lun_drain(const struct host *host);
 /* When a command that begins now and changes nothing ends. */
 uint64_t lun_answer(void);
 /* IOC_PR_* and SG_IO, with Linux' results. */

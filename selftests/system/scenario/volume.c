@@ -40,3 +40,160 @@ SCENARIO(a_member_moves_while_its_old_machine_still_has_a_lease)
 	UNTIL(logged(4, "waits to start: host 2 is already registered, under the name host2"));
 	UNTIL(logged(4, "paxos-dlm: host 2 is ready"));
 }
+
+/* A frozen host writes until it is off, and the disk may then take over a second for that write. */
+SCENARIO(the_next_holder_waits_for_the_last_write_of_a_host_that_was_switched_off)
+{
+	struct node *holder;
+	unsigned int round;
+
+	fencing.command = true;
+	fencing.freezes = true;
+	found_with_volume();
+	power_switch.delay = MILLISECOND;
+	for (round = 0; round < 6; round++) {
+		holder = volume_await_writer(NULL);
+		lun.slow[NUMBER(holder)]++;
+		holder->off = true;
+		outage(holder, 15 * SECOND);
+		CHECK(!holder->host->kernel && last_write.node != holder);
+		lun.slow[NUMBER(holder)]--;
+		node_switch_on(holder);
+		check_fine();
+	}
+}
+
+SCENARIO(a_stall_of_all_log_disks_resets_no_host)
+{
+	const struct node *node;
+
+	found_with_volume();
+	resets_forbidden = "while the log disks stall";
+	for_each_member(node)
+		node->host->disk->frozen_until = world_now + 60 * SECOND;
+	task_sleep(59 * SECOND);
+	CHECK(last_write.node == NODE(3) && last_write.when + SECOND > world_now);
+	check_fine();
+	resets_await_calm();
+	CHECK(last_write.node == NODE(3));
+}
+
+/* As operate.md says. */
+static void start_over(unsigned int host)
+{
+	NODE(host)->wounded = true;
+	service_stop(NODE(host));
+	node_wipe(NODE(host));
+	node_set_up(&calm, NODE(host));
+}
+
+SCENARIO(a_standby_starts_over)
+{
+	watchdog_model.nowayout = true;
+	found_with_volume();
+	resets_forbidden = "while a standby starts over";
+	start_over(2);
+	UNTIL(logged(2, "group 1 was deleted: starting again"));
+	node_await_vote(NODE(2));
+	check_fine();
+	CHECK(strstr(look(NODE(2), "paxosctl fence")->out.text, "the watchdog has reset it"));
+}
+
+/* The administrator of holder/volume.c follows that advice. */
+SCENARIO(a_holder_that_starts_over_is_told_to_close_its_volume)
+{
+	found_with_volume();
+	resets_forbidden = "while the holder starts over";
+	start_over(3);
+	UNTIL(logged(3, "this host is armed: first close its volumes"));
+	volume_await_writer(NODE(3));
+	node_await_vote(NODE(3));
+	NODE(3)->wounded = false;
+	check_fine();
+}
+
+SCENARIO(a_failing_switch_is_retried_until_it_works)
+{
+	hosts_are_virtual = true;
+	fencing.command = true;
+	found_with_volume();
+	power_switch.fails++;
+	clock_freeze(NODE(3)->host, 100 * SECOND);
+	UNTIL(logged(1, "FenceCommand ended with status 1") >= 2 && logged(2, "FenceCommand ended with status 1") >= 2);
+	UNTIL(shows(1, "host 3 (host3) has lost its lease and is not fenced"));
+	CHECK(last_write.node == NODE(3) && NODE(3)->host->boots == 1);
+	power_switch.fails--;
+	volume_await_writer(NODE(3));
+	check_fine();
+	CHECK(NODE(3)->host->boots == 2);
+}
+
+SCENARIO(a_person_confirms_that_a_host_is_off_while_the_switch_hangs)
+{
+	fencing.command = true;
+	found_with_volume();
+	power_switch.hangs++;
+	power_off(3);
+	REFUSED(1, "still has its lease", 1, "paxosctl fence --off 3");
+	UNTIL(logged(1, "did not finish within 60 s") || logged(2, "did not finish within 60 s"));
+	REFUSED(1, "need not be fenced", 1, "paxosctl fence --off 2");
+	CHECK(strstr(look(NODE(1), "paxosctl fence")->out.text, "to be fenced"));
+	CHECK(last_write.node == NODE(3));
+	ON(1, "paxosctl fence --off 3");
+	volume_await_writer(NODE(3));
+}
+
+SCENARIO(frozen_hosts_outlast_the_loss_of_the_quorum)
+{
+	fencing.command = true;
+	fencing.freezes = true;
+	found_with_volume();
+	resets_forbidden = "with OnQuorumLoss = freeze";
+	link_block(1, 3, TRAFFIC_ALL, 1);
+	link_block(2, 3, TRAFFIC_ALL, 1);
+	outage(NULL, 25 * SECOND);
+	task_sleep(3 * SECOND);
+	link_block(1, 3, TRAFFIC_ALL, -1);
+	link_block(2, 3, TRAFFIC_ALL, -1);
+	check_fine();
+	resets_await_calm();
+	CHECK(last_write.node == NODE(3));
+}
+
+/* It is far away, so the others could run the command between any two of its commits. */
+static void slow_down(unsigned int host)
+{
+	power_switch.delay = MILLISECOND;
+	network.detour[host][1] = 100 * MILLISECOND;
+	network.detour[host][2] = 100 * MILLISECOND;
+}
+
+SCENARIO(a_host_that_returns_within_its_lease_is_not_switched_off)
+{
+	fencing.command = true;
+	fencing.lease = 20;
+	found_with_volume();
+	slow_down(3);
+	host_cut_power(NODE(3)->host);
+	UNTIL(logged(3, "paxos-dlm: host 3 is ready") == 2);
+	check_fine();
+	CHECK(NODE(3)->host->boots == 2);
+}
+
+SCENARIO(a_daemon_that_cannot_start_still_disarms_its_host)
+{
+	fencing.command = true;
+	found_with_volume();
+	slow_down(3);
+	resets_forbidden = "without its agent";
+	service_stop(NODE(3));
+	process_signal(unit_main(NODE(3), DLM_UNIT), SIGKILL);
+	task_sleep(10 * SECOND);
+	CHECK(strstr(look(NODE(3), "paxosctl -j fence")->out.text, "\"armed\":true"));
+	volume_disable(NODE(3));
+	UNTIL(strstr(look(NODE(3), "paxosctl -j fence")->out.text, "\"armed\":false"));
+	service_start(NODE(3));
+	volume_await_writer(NODE(3));
+	volume_enable(NODE(3));
+	check_fine();
+}
