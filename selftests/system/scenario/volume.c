@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A volume and its fencing. The judges of writes and of resets watch over each of these. */
 
+#include <stdlib.h>
 #include "holder/volume.h"
 #include "machine/lun.h"
 #include "machine/watchdog.h"
@@ -78,6 +79,74 @@ SCENARIO(a_stall_of_all_log_disks_resets_no_host)
 	CHECK(last_write.node == NODE(3));
 }
 
+static void check_unharmed(void)
+{
+	check_fine();
+	resets_await_calm();
+	CHECK(volume_await_writer(NULL) == NODE(3) && !logged(1, "is fenced") && !logged(2, "is fenced"));
+}
+
+static unsigned int lease_age(unsigned int host)
+{
+	return atoi(strstr(look(NODE(host), "paxosctl -j fence")->out.text, "\"age_ms\":") + 9);
+}
+
+/* It begins just before a renewal is due. */
+SCENARIO(a_blip_under_a_third_of_the_lease_changes_nothing)
+{
+	const struct node *const victims[] = { NODE(3), NODE(1), NULL };
+	unsigned int i;
+
+	fencing.command = true;
+	found_with_volume();
+	resets_forbidden = "after a blip";
+	for (i = 0; i < COUNT(victims); i++) {
+		lead(1);
+		UNTIL(lease_age(3) >= 1050);
+		outage(victims[i], 2950 * MILLISECOND);
+		check_unharmed();
+	}
+}
+
+SCENARIO(a_change_of_leader_costs_no_lease)
+{
+	unsigned int host;
+
+	found_with_volume();
+	resets_forbidden = "after a change of leader";
+	for (host = 3; host; host--) {
+		lead(host);
+		check_unharmed();
+	}
+}
+
+SCENARIO(a_leader_keeps_its_lease_without_its_agent_or_its_log_disk)
+{
+	found_with_volume();
+	resets_forbidden = "though the others have a quorum";
+	lead(3);
+	process_signal(NODE(3)->agent, SIGKILL);
+	NODE(3)->active = false;
+	task_sleep(20 * SECOND);
+	service_start(NODE(3));
+	check_unharmed();
+	lead(3);
+	NODE(3)->host->disk->frozen_until = world_now + 20 * SECOND;
+	task_sleep(20 * SECOND);
+	check_unharmed();
+}
+
+SCENARIO(an_armed_host_is_not_removed)
+{
+	found_with_volume();
+	/* The administrator would close the volume. */
+	tree_remove(NODE(3)->host, ENABLED_UNITS "/" VOLUME_UNIT);
+	REFUSED(1, "host 3 is armed", 1, "paxosctl member remove 3");
+	REFUSED(1, "host 3 is armed", 2, "paxosctl member replace 3 4 10.77.0.4");
+	REFUSED(1, "this host is armed", 3, "paxosctl leave --yes -c " CONFIG);
+	check_unharmed();
+}
+
 /* As operate.md says. */
 static void start_over(unsigned int host)
 {
@@ -112,14 +181,15 @@ SCENARIO(a_holder_that_starts_over_is_told_to_close_its_volume)
 	check_fine();
 }
 
-SCENARIO(a_failing_switch_is_retried_until_it_works)
+SCENARIO(a_fence_command_that_fails_is_retried)
 {
 	hosts_are_virtual = true;
 	fencing.command = true;
 	found_with_volume();
 	power_switch.fails++;
 	clock_freeze(NODE(3)->host, 100 * SECOND);
-	UNTIL(logged(1, "FenceCommand ended with status 1") >= 2 && logged(2, "FenceCommand ended with status 1") >= 2);
+	UNTIL(logged(1, "FenceCommand ended with status 1") >= 2);
+	UNTIL(logged(2, "FenceCommand ended with status 1") >= 2);
 	UNTIL(shows(1, "host 3 (host3) has lost its lease and is not fenced"));
 	CHECK(last_write.node == NODE(3) && NODE(3)->host->boots == 1);
 	power_switch.fails--;
@@ -128,7 +198,7 @@ SCENARIO(a_failing_switch_is_retried_until_it_works)
 	CHECK(NODE(3)->host->boots == 2);
 }
 
-SCENARIO(a_person_confirms_that_a_host_is_off_while_the_switch_hangs)
+SCENARIO(a_person_can_confirm_that_a_host_is_off)
 {
 	fencing.command = true;
 	found_with_volume();
@@ -143,7 +213,7 @@ SCENARIO(a_person_confirms_that_a_host_is_off_while_the_switch_hangs)
 	volume_await_writer(NODE(3));
 }
 
-SCENARIO(frozen_hosts_outlast_the_loss_of_the_quorum)
+SCENARIO(frozen_hosts_wait_for_the_quorum)
 {
 	fencing.command = true;
 	fencing.freezes = true;

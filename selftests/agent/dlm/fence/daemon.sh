@@ -89,48 +89,11 @@ suspected() {
 		grep -q "\"member\":$1,\"heard\":[a-z]*,\"suspected\":true"
 }
 
-# The host has a watchdog, but may be a machine that is paused.
-a_fence_command_that_fails_is_retried() {
-	: >"$work/calls"
-	program 1
-	fence 1 "command=$work/program"
-	dead 3 1000 'watchdog=8000 program=1 disks=0'
-	until_true was_called 3
-	answers '*has failed*--off 3*' 1 'done' 3 33
-	until_true warns 2 'host 3 .dead-3. has lost its lease and is not fenced'
-	program 0
-	until_true void 1 3 33
-	until_true is_fine 2
-}
-
-a_person_can_confirm_that_a_host_is_off() {
-	: >"$work/calls"
-	program 1
-	dead 3 1000 'watchdog=8000 program=1 disks=0'
-	until_true was_called 1
-	refused 1 'need not' on 1 paxosctl fence --off 2
-	not void 1 3 33
-	shows 1 '"host":3,[^}]*"state":"to be fenced"'
-	on 1 paxosctl fence --off 3
-	void 1 3 33
-}
-
-another_host_tries_if_the_command_fails_on_one() {
-	fence 2 command=/bin/true
-	signal STOP 2
-	: >"$work/calls"
-	dead 3 1000 'watchdog=0 program=1 disks=0'
-	until_true was_called 1
-	signal CONT 2
-	until_true void 1 3 33
-	has_logged 2 'is off'
-	end 2
-}
-
 # Older builds leave "failed"; a daemon that dies leaves "runs".
 no_old_claim_keeps_the_command_from_running() {
 	local claim
 	program 0
+	fence 1 "command=$work/program"
 	for claim in 'failed 2' 'runs 2'; do
 		: >"$work/calls"
 		dead 3 3000 'watchdog=8000 program=1 disks=0'
@@ -186,8 +149,6 @@ run_tests it_is_there what_is_unsafe_is_refused \
 	the_watchdog_is_fed_while_the_daemon_stands_still \
 	with_a_watchdog_time_is_enough \
 	a_silent_host_is_switched_off_only_when_its_lease_has_ended \
-	a_fence_command_that_fails_is_retried a_person_can_confirm_that_a_host_is_off \
-	another_host_tries_if_the_command_fails_on_one \
 	no_old_claim_keeps_the_command_from_running \
 	a_host_that_returns_during_the_claim_is_not_switched_off \
 	host_1_is_not_taken_for_host_10 who_returns_needs_no_fencing

@@ -5,7 +5,7 @@
 # lease and a FenceCommand. They have two networks, and host 3 has a watchdog.
 #
 # EVENTS random events come last (none by default), drawn from PAXOS_SEED (1). With
-# them, a follower's log disk also stands still under load; without, only the leader's.
+# them, a follower's log disk also stands still under load.
 
 . "${BASH_SOURCE[0]%/*}/hosts.bash"
 
@@ -52,11 +52,6 @@ unharmed() {
 	not was_called 1
 }
 
-# The worst moment for host I: just before its next keep.
-await_due() {
-	sleep "$(((2 * TTL / 8 - 100 - $(kernel "$1" age)) % (TTL / 8)))e-3"
-}
-
 three_hosts_are_armed() {
 	local i
 	need_module dm-delay
@@ -75,17 +70,6 @@ three_hosts_are_armed() {
 	done
 	shows 3 '"armed":true.*"watchdog_ms":3000,"keep_ms":1125'
 	until_true is_fine 3
-}
-
-a_blip_under_a_third_of_the_lease_changes_nothing() {
-	local hosts
-	for hosts in 3 1 '1 2 3'; do
-		until_true hands_to 1
-		await_due 3
-		# shellcheck disable=SC2086
-		blip 2.95 $hosts
-		unharmed
-	done
 }
 
 one_lost_network_costs_no_lease() {
@@ -154,19 +138,6 @@ a_host_keeps_its_lease_while_its_log_disk_stands_still() {
 	until_true is_fine 3
 }
 
-so_does_the_leader() {
-	until_true hands_to 3
-	cluster kill --agent 3
-	sleep 12
-	unharmed
-	cluster start 3
-	until_true hands_to 3
-	fsfreeze -f "$PAXOS_RUN/state-3"
-	sleep 12
-	unharmed
-	fsfreeze -u "$PAXOS_RUN/state-3"
-}
-
 fill_store() {
 	until_true on 1 paxosctl kv limit 100
 	refused 1 'no space' on 1 paxosctl kv put some more
@@ -176,19 +147,6 @@ fill_store() {
 
 a_full_store_costs_no_lease() {
 	fill_store 12
-	unharmed
-}
-
-an_armed_host_is_not_removed() {
-	refused 1 'host 3 is armed' on 1 paxosctl member remove 3
-	refused 1 'host 2 is armed' on 3 paxosctl member replace 2 4 10.77.0.4
-	refused 1 'this host is armed' on 3 paxosctl leave --yes -c "$PAXOS_RUN/3.conf"
-	unharmed
-}
-
-a_change_of_leader_costs_no_lease() {
-	until_true hands_to 1
-	until_true hands_to 2
 	unharmed
 }
 
@@ -221,10 +179,8 @@ all_leave() {
 	until_true on 1 paxosctl member remove 3
 }
 
-run_tests three_hosts_are_armed a_blip_under_a_third_of_the_lease_changes_nothing \
-	one_lost_network_costs_no_lease \
+run_tests three_hosts_are_armed one_lost_network_costs_no_lease \
 	commits_may_take_a_quarter_of_the_lease_and_are_warned_of overload_costs_no_lease \
 	a_host_keeps_its_lease_without_its_agent \
-	${EVENTS:+a_host_keeps_its_lease_while_its_log_disk_stands_still} so_does_the_leader \
-	a_full_store_costs_no_lease an_armed_host_is_not_removed \
-	a_change_of_leader_costs_no_lease ${EVENTS:+random_events_cost_no_lease} all_leave
+	${EVENTS:+a_host_keeps_its_lease_while_its_log_disk_stands_still} \
+	a_full_store_costs_no_lease ${EVENTS:+random_events_cost_no_lease} all_leave

@@ -148,22 +148,11 @@ a_host_that_missed_the_end_of_maintenance_is_not_taken_for_reset() {
 	modprobe -r softdog
 }
 
-frozen_hosts_wait_for_the_quorum() {
+a_frozen_host_that_stays_away_is_fenced() {
 	: >"$work/calls"
 	all fence "command=$work/program" loss=freeze
 	all arm
-	all note_lease
 	shows 1 '"host":3,[^}]*"no_quorum":"freeze"'
-	plug down 1 2 3
-	sleep 25
-	plug up 1 2
-	sleep 3
-	plug up 3
-	all has_lease
-	not was_called 1
-}
-
-a_frozen_host_that_stays_away_is_fenced() {
 	program 1
 	plug down 3
 	until_true was_called 2
@@ -212,5 +201,5 @@ run_tests three_hosts_are_armed \
 	a_watchdog_that_is_lent_is_fed_for_either_time_out \
 	the_lease_is_raised_while_commits_are_slow plain_arming_ends_the_waiting \
 	a_host_that_missed_the_end_of_maintenance_is_not_taken_for_reset \
-	frozen_hosts_wait_for_the_quorum a_frozen_host_that_stays_away_is_fenced \
+	a_frozen_host_that_stays_away_is_fenced \
 	an_armed_group_of_two_is_warned_of with_a_tie_breaker_either_host_may_die
