@@ -332,7 +332,7 @@ attribute-sets:
       -
         name: age
         type: u64
-        doc: ms since the last keep that was chosen was sent.
+        doc: ms since the last keep that succeeded was sent.
       -
         name: remaining
         type: u64
@@ -387,7 +387,7 @@ attribute-sets:
       -
         name: took
         type: u64
-        doc: ms from sending the last keep until it was known to be chosen.
+        doc: ms from sending the last keep until it was known to have succeeded.
       -
         name: data
         type: binary

@@ -99,8 +99,7 @@ _PAXOS_INLINE struct paxos_bytes paxos_string(const char *string)
  * @PAXOS_OP_BARRIER: wait until this host has all that was chosen before; @revision
  * @PAXOS_OP_INFO: the state of this host's replica; @revision, @info
  * @PAXOS_OP_GRANT: start a lease: @ttl, and @lease to choose its id; @lease, @revision
- * @PAXOS_OP_KEEP: renew @lease; @revision. If the renewal has overtaken earlier changes,
- *	that is the last one that this host has applied
+ * @PAXOS_OP_KEEP: renew @lease; @revision, the last one that this host has applied
  * @PAXOS_OP_REVOKE: end @lease; @revision, @count of deleted keys
  * @PAXOS_OP_LEASE: what this host knows of @lease; @ttl, @remaining, @renewed, and with
  *	PAXOS_F_KEYS @pairs and @more

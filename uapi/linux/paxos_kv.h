@@ -153,10 +153,8 @@
  * PAXOS_KV_CMD_COMPACT (scope): forget the history up to PAXOS_KV_A_REVISION,
  *	which can still be read. A watch can begin there, too
  * PAXOS_KV_CMD_KEEP (scope): the time of PAXOS_KV_A_LEASE begins again. A keep
- *	does not wait for long work on earlier entries. If it overtakes any, its
- *	PAXOS_KV_A_REVISION is the last one that this host has applied. Keeps
- *	that come in quick succession wait up to 10 ms to share a
- *	revision
+ *	usually makes no revision, and waits neither for a disk nor for long work on
+ *	earlier entries. Its PAXOS_KV_A_REVISION is the last one that this host has applied
  * PAXOS_KV_CMD_REVOKE (scope): PAXOS_KV_A_LEASE ends now
  * PAXOS_KV_CMD_LIMIT (admin): PAXOS_KV_A_LIMIT: u64, how many bytes the store
  *	may have. -EPERM: more than 64 MiB, outside the initial user namespace;
@@ -247,7 +245,8 @@
  *
  * PAXOS_KV_CMD_LEASES (scope): dumps the leases: PAXOS_KV_A_LEASE,
  *	PAXOS_KV_A_TTL, and PAXOS_KV_A_RENEWED: u64, the revision in which the
- *	lease was last granted or kept. Without NLM_F_DUMP, it answers for
+ *	lease was last granted or kept in the log: by a new leader, but by few
+ *	keeps. Without NLM_F_DUMP, it answers for
  *	PAXOS_KV_A_LEASE alone, also with PAXOS_KV_A_REMAINING: u64, ms, as far as
  *	this host knows, and if PAXOS_KV_A_SHOW is KEYS, with PAXOS_KV_A_PAIR,
  *	repeated, and PAXOS_KV_A_MORE. -EKEYEXPIRED: there is no such lease
@@ -297,7 +296,7 @@
  *
  * PAXOS_KV_CMD_FENCE_GET (admin): PAXOS_KV_A_GROUP, and if the host has a lease:
  *	PAXOS_KV_A_LEASE; PAXOS_KV_A_TTL; PAXOS_KV_A_AGE: u64, ms since the last
- *	keep that was chosen was sent; PAXOS_KV_A_REMAINING: u64, ms until the
+ *	keep that succeeded was sent; PAXOS_KV_A_REMAINING: u64, ms until the
  *	lease is lost, 0: it is; PAXOS_KV_A_ARMED; and PAXOS_KV_A_TIMEOUT of the
  *	watchdog, if there is one. Modules that know PAXOS_KV_A_WAITS answer with
  *	it; with PAXOS_KV_A_PERIOD: u64, ms between keeps; and with

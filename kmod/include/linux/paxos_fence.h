@@ -9,14 +9,14 @@
  *
  * Each host has one lease for each group, which paxos_kv.ko keeps. While a
  * subsystem relies on it, the host is armed. If the lease is not kept, counted from
- * when the last keep that was chosen was sent, then
+ * when the last keep that succeeded was sent, then
  *
  *	after 3/5 of its time	subsystems stop writing
  *	after 4/5		the kernel restarts the host, without writing
  *				anything back
  *	after all of it		others may end the lease
  *
- * The host needs a quorum for that, but neither its own agent nor its log disk.
+ * The host needs a quorum for that, but neither its own agent nor any log disk.
  * There are two ways to rely on the lease.
  *
  * A fenced lock is held by one host, until that releases it or has been fenced.

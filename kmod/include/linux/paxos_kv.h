@@ -249,11 +249,11 @@ struct paxos_kv_info {
  * struct paxos_kv_lease - a lease, as far as this host knows
  * @id: of the lease
  * @ttl_ms: as granted
- * @remaining_ms: time left, counted from when this host applied the last grant
+ * @remaining_ms: time left, counted from when this host heard of the last grant
  *                or keep; 0: the leader may end the lease at any time. Only for
  *                showing to people: the owner of a lease must count from before
  *                it sent its own last grant or keep that succeeded
- * @renewed: revision of the last grant or keep
+ * @renewed: revision of the last grant or keep in the log; most keeps are not logged
  */
 struct paxos_kv_lease {
 	u64 id;

@@ -9,7 +9,7 @@
  * @kv: the store
  * @ttl_ms: the lease ends if it was not kept for this long; its keys are
  *          deleted with it. A host that holds the store counts this time from
- *          when it applied the grant or keep, or began to lead. So the lease
+ *          when it heard of the grant or keep, or began to lead. So the lease
  *          may end late (after twice the time if the leader's host does not
  *          hold the store), but never too early
  * @lease: receives the id of the lease

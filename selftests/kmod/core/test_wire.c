@@ -374,7 +374,7 @@ static void test_layout_of_each_type(void **state)
 #define ITEM	21, 22, 23, 24, 25ULL << 40 | 1ULL << 32 | 3, 0x636261
 	static const struct {
 		struct paxos_message message;
-		u64 words[9];
+		u64 words[10];
 		u32 n;
 	} types[] = {
 		{ { .type = PAXOS_PREPARE, .prepare = { 1 } }, { 1 }, 1 },
@@ -515,6 +515,7 @@ static void test_count(void **state)
 			count = cpu_to_le32(messages[i].count - 1);
 			assert_drop(messages[i].count == 1 &&
 				    (messages[i].type == PAXOS_ACCEPT ||
+				     messages[i].type == PAXOS_QUERY ||
 				     messages[i].type == PAXOS_FORWARD) ?
 				    PAXOS_DROP_MALFORMED : PAXOS_DROP_LONG,
 				    decode_with(i, OFFSET(count), &count, 4));

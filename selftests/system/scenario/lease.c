@@ -252,6 +252,29 @@ SCENARIO(a_host_that_lags_renews_nothing)
 	CHECK(exists(lease, 3) && !keep(lease));
 }
 
+/* The host leads long before its store is back, and nobody can renew meanwhile. */
+SCENARIO(the_leases_of_a_snapshot_get_their_full_time)
+{
+	struct lease *lease;
+	uint64_t jitter;
+	unsigned int i;
+
+	found(1, NARROW);
+	lease = hold(1);
+	for (i = 0; i < 100; i++)
+		CHECK(!look(NODE(1), "paxosctl kv put ballast/%u %030000u", i, 0)->status);
+	ON(1, "paxosctl snapshot take");
+	let_go(lease);
+	power_off(1);
+	power_on(1);
+	jitter = hosts[1].jitter;
+	hosts[1].jitter = 20 * MILLISECOND;
+	UNTIL(exists(lease, 1));
+	hosts[1].jitter = jitter;
+	lease->safe = world_now + TTL - 500 * MILLISECOND;
+	expires(lease, 1);
+}
+
 static struct {
 	void (*receive)(struct socket_file *socket, const struct packet *packet);
 	struct packet *packets[64];
