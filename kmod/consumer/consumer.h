@@ -263,6 +263,7 @@ struct paxos_snapshot_taken {
 /* This room's part of a group, protected by the group's lock. */
 struct paxos_consumers {
 	bool quorum;			/* there is one, as handles are told */
+	u64 valued;			/* the last slot that delivered a value */
 	u32 reserving;			/* handles, by paxos_reserve() */
 	unsigned long *deliverable;	/* by slot modulo log size */
 	struct list_head handles;	/* struct paxos_handle */
@@ -284,7 +285,7 @@ int paxos_handle_begin(struct paxos_handle *handle);
 void paxos_handle_put(struct paxos_handle *handle);
 
 /* query.c: group locked */
-bool paxos_asked(struct paxos_core *core, const struct paxos_asker *asker, u64 topic,
+bool paxos_asked(struct paxos_core *core, struct paxos_asker *asker, u64 topic,
 		 const void *bytes, u32 len);
 /* query.c: process context */
 void paxos_queries_init(struct paxos_handle *handle);

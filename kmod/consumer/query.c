@@ -16,16 +16,18 @@ struct queued_query {
 	u8 bytes[];
 };
 
-static void query_queue(struct paxos_handle *handle, const struct paxos_asker *asker,
+static void query_queue(struct paxos_handle *handle, struct paxos_asker *asker,
 			const void *bytes, u32 len)
 {
 	struct paxos_origin *last = &handle->queried[asker->member - 1];
 	struct queued_query *query;
 
 	/* A recording must not renew a dead host's lease. What was overtaken is sent again. */
-	if (asker->incarnation < last->incarnation ||
-	    (asker->incarnation == last->incarnation && asker->seq <= last->seq) ||
-	    handle->n_queries == QUERIES_MAX)
+	if (asker->incarnation == last->incarnation && asker->seq <= last->seq) {
+		asker->seq = last->seq;
+		return;
+	}
+	if (asker->incarnation < last->incarnation || handle->n_queries == QUERIES_MAX)
 		return;
 	last->incarnation = asker->incarnation;
 	last->seq = asker->seq;
@@ -41,7 +43,7 @@ static void query_queue(struct paxos_handle *handle, const struct paxos_asker *a
 }
 
 /* ops->asked */
-bool paxos_asked(struct paxos_core *core, const struct paxos_asker *asker, u64 topic,
+bool paxos_asked(struct paxos_core *core, struct paxos_asker *asker, u64 topic,
 		 const void *bytes, u32 len)
 {
 	struct paxos_handle *handle;
@@ -74,6 +76,7 @@ static void queries_answer(struct work_struct *work)
 			slot = handle->ops->answer(handle->context, query->bytes, query->len,
 						   &answer);
 			paxos_group_lock(group);
+			slot = slot ? max(slot, group->consumer.valued) : 0;
 			if (!group->dead)
 				paxos_core_answer(&group->core, &query->asker, slot,
 						  answer & PAXOS_NUMBER_MAX, paxos_now());

@@ -51,7 +51,10 @@ static void query_end(struct paxos_core *core, struct paxos_value **link,
 	query_free(core, link);
 }
 
-/* Member @from has replied; if it leads, with @slot and @answer. */
+/*
+ * Member @from has replied; if it leads, with @slot and @answer. An answer without a slot is
+ * the seq to surpass: this member's own go back if it is reverted.
+ */
 static enum paxos_drop query_count(struct paxos_core *core, const struct paxos_asker *asker,
 				   u8 from, u64 slot, u64 answer)
 {
@@ -63,6 +66,10 @@ static enum paxos_drop query_count(struct paxos_core *core, const struct paxos_a
 		link = &(*link)->next;
 	if (!*link || asker->incarnation != core->incarnation || asker->ballot != core->ballot)
 		return PAXOS_DROP_STALE;
+	if (answer && !slot) {
+		core->next_read = max(core->next_read, answer);
+		return PAXOS_DROP_NONE;
+	}
 	query = query_in(*link);
 	query->replies |= paxos_member_bit(from);
 	if (from == leader) {
@@ -91,18 +98,21 @@ void paxos_core_answer(struct paxos_core *core, const struct paxos_asker *asker,
 {
 	core->now = max(core->now, now);
 	if (core->role == PAXOS_LEADER && core->ballot == asker->ballot)
-		query_reply(core, asker, slot, answer);
+		query_reply(core, asker, slot, slot ? answer : 0);
 }
 
 /* Each member's consumer hears of a query, so that it knows roughly what the leader's does. */
 static void query_take(struct paxos_core *core, const struct paxos_asker *asker, u64 topic,
 		       const struct paxos_item *item)
 {
-	const bool taken = core->ops->asked(core, asker, topic, item->bytes, item->len);
+	struct paxos_asker seen = *asker;
+	const bool taken = core->ops->asked(core, &seen, topic, item->bytes, item->len);
 
 	if (paxos_ballot_member(asker->ballot) == core->settings.self) {
 		if (!taken)
 			paxos_core_answer(core, asker, 0, 0, core->now);
+		else if (seen.seq > asker->seq)
+			query_reply(core, asker, 0, seen.seq);
 	} else if (paxos_config_votes(&core->config, core->settings.self) && core->vouched &&
 		   core->promised <= asker->ballot) {
 		query_reply(core, asker, 0, 0);

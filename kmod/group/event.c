@@ -69,8 +69,10 @@ void paxos_deliver(struct paxos_core *core, u64 slot,
 		__set_bit(bit, group->consumer.deliverable);
 	else
 		__clear_bit(bit, group->consumer.deliverable);
-	if (value)
+	if (value) {
+		group->consumer.valued = slot;
 		paxos_count(group->stats, PAXOS_COUNT_DELIVERED);
+	}
 	if (unlikely(group->divergence.halted))
 		return;
 	paxos_handles_kick(group);

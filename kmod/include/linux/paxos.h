@@ -95,7 +95,8 @@ struct paxos_request {
 /**
  * struct paxos_query - a query under way: see paxos_query()
  * @request: as for a proposal. It ends as chosen if the leader has answered, and otherwise as
- *           not chosen. Its slot is then what &paxos_handle_ops.answer returned there
+ *           not chosen. Its slot is then the last one whose value the leader knew to be
+ *           chosen, or 0 if &paxos_handle_ops.answer has returned 0 there
  * @answer: what that has set
  */
 struct paxos_query {
@@ -159,7 +160,7 @@ struct paxos_query {
  *        the same state. Only digests of one version are compared
  * @answer: the consumer of this name on some member has called paxos_query(). Each member
  *        may be called, also twice, but only the leader's result is used. Set the low
- *        PAXOS_ANSWER_BITS of *@answer, and return the last slot that the answer reflects;
+ *        PAXOS_ANSWER_BITS of *@answer, and return the last slot that was applied;
  *        or return 0 to say what a leader without this consumer does
  *
  * All but @name and @apply may be NULL. They are called in process context, one

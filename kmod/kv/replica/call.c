@@ -176,7 +176,7 @@ void kv_call_done(struct kv_call *call, u8 result, u64 slot)
 	call_put(call);
 }
 
-/* Instead of that: the leader has renewed its lease, with the slots up to @after applied. */
+/* Instead of that: the leader has renewed its lease, when the slots up to @after were chosen. */
 void kv_call_renewed(struct kv_call *call, u64 after)
 {
 	struct kv_replica *replica = call->replica;
@@ -244,7 +244,7 @@ static int call_propose(struct kv_call *call, const void *bytes, u32 len,
 		kv_upload(call);
 		return 0;
 	}
-	if (keeps && (kv_keeps_join(call) || kv_batch_join(call, timeout)))
+	if (keeps && (kv_keeps_join(call, timeout) || kv_batch_join(call, timeout)))
 		return 0;
 	err = paxos_propose_reserved(handle, &call->request, bytes, len, timeout,
 				     call->places);

@@ -8,7 +8,7 @@
  * FLYING_MAX queries under way share the next one.
  */
 #define FLYING_MAX	16
-#define QUERY_MS	500	/* at most, and half of a keep's time: the rest is for the log */
+#define QUERY_MS	2000	/* at most, and half of a keep's time: the rest is for the log */
 
 static_assert(KV_BATCH_MAX <= PAXOS_ANSWER_BITS && KV_BATCH_MAX * sizeof(u64) <= PAXOS_QUERY_MAX);
 
@@ -54,11 +54,16 @@ static void query_done(struct paxos_request *request)
 	const bool answered = request->result == PAXOS_RESULT_CHOSEN;
 	struct kv_replica *replica = query->replica;
 	struct kv_reign *reign = &replica->reign;
+	const u64 now = kv_now_ms();
+	struct kv_call *call, *next;
 
 	spin_lock_bh(&replica->lock);
+	list_for_each_entry_safe(call, next, &query->calls, line)
+		if (!answered && now < call->asks_until)
+			list_move_tail(&call->line, &replica->keeps.waiting);
 	replica->keeps.flying--;
 	if (answered && !request->slot && query->begun == reign->begun && !reign->vacant)
-		reign->vacant = kv_now_ms();
+		reign->vacant = now;
 	spin_unlock_bh(&replica->lock);
 	keeps_end(replica, &query->calls, answered ? query->query.answer : 0, request->slot);
 	kfree(query);
@@ -69,7 +74,7 @@ static void query_done(struct paxos_request *request)
 static int query_send(struct kv_replica *replica, struct list_head *calls, u32 count, u64 begun)
 {
 	const u64 now = kv_now_ms();
-	u64 until = now + 2 * QUERY_MS;
+	u64 until = now + QUERY_MS;
 	struct keep_query *query;
 	struct kv_call *call;
 	int err;
@@ -83,14 +88,14 @@ static int query_send(struct kv_replica *replica, struct list_head *calls, u32 c
 	count = 0;
 	list_for_each_entry(call, calls, line) {
 		query->leases[count++] = cpu_to_le64(call->lease);
-		until = clamp_t(u64, call->until, now, until);
+		until = clamp_t(u64, call->asks_until, now, until);
 	}
 	INIT_LIST_HEAD(&query->calls);
 	list_splice_init(calls, &query->calls);
 	err = kv_replica_enter(replica);
 	if (!err) {
 		err = paxos_query(replica->handle, &query->query, query->leases,
-				  count * sizeof(*query->leases), (until - now) / 2, false);
+				  count * sizeof(*query->leases), until - now, false);
 		kv_replica_leave(replica);
 	}
 	if (err) {
@@ -127,7 +132,7 @@ static void keeps_ask(struct kv_replica *replica, bool probe)
 }
 
 /* As kv_batch_join(), but kv_call_renewed() may be called instead. */
-bool kv_keeps_join(struct kv_call *call)
+bool kv_keeps_join(struct kv_call *call, u32 timeout)
 {
 	struct kv_replica *replica = call->replica;
 
@@ -136,6 +141,7 @@ bool kv_keeps_join(struct kv_call *call)
 		return false;
 	spin_lock_bh(&replica->lock);
 	call->shares = true;
+	call->asks_until = kv_now_ms() + min_t(u32, timeout / 2, QUERY_MS);
 	list_add_tail(&call->line, &replica->keeps.waiting);
 	spin_unlock_bh(&replica->lock);
 	keeps_ask(replica, false);

@@ -81,7 +81,7 @@ u64 kv_reign_answer(void *context, const void *bytes, u32 len, u64 *answer)
 
 	mutex_lock(&replica->mutex);
 	reign->wanted = true;
-	able = replica->handle && reign_foresee(replica);
+	able = replica->handle && paxos_leads(replica->handle) && reign_foresee(replica);
 	if (!able)
 		reign_end(reign);
 	reigns = reign->slot && reign->number == paxos_reign(replica->handle);
@@ -113,7 +113,7 @@ static void reign_propose(struct kv_replica *replica)
 	    (reign->seq && reign->request.result == PAXOS_RESULT_CHOSEN) || !reign_foresee(replica))
 		return;
 	spin_lock_bh(&replica->lock);
-	reign->seq = kv_seq_next(replica, reign->number);
+	reign->seq = reign->seq ?: kv_seq_next(replica, reign->number);
 	spin_unlock_bh(&replica->lock);
 	kv_entry_numbers(&writer, KV_KEEP_ALL, reign->number, 0);
 	kv_entry_sign(&writer, replica->instance, reign->seq);

@@ -156,7 +156,8 @@ struct kv_pairs {
  * @answer: for whoever asked
  * @lease: that it keeps; 0: it is no keep
  * @probes: the probe of a suspect @entry is under way
- * @after: the leader has renewed @lease in memory, with this slot applied; or 0
+ * @asks_until: for so long it is put to the leader, and then to the log
+ * @after: the leader has renewed @lease in memory, when this slot was chosen; or 0
  * @shares: it has joined a batch or a query
  * @line: in one of those, in &kv_replica.keeps or in &kv_replica.upload
  * @next: among the calls that calls_take() has found
@@ -181,6 +182,7 @@ struct kv_call {
 	u64 until;
 	struct kv_answer answer;
 	u64 lease;
+	u64 asks_until;
 	u64 after;
 	bool shares;
 	bool probes;
@@ -352,7 +354,7 @@ void kv_calls_loaded(struct kv_replica *replica, u64 slot);
 
 /* keep.c, batch.c, upload.c: any context but hard interrupt */
 void kv_keeps_init(struct kv_keeps *keeps);
-bool kv_keeps_join(struct kv_call *call);
+bool kv_keeps_join(struct kv_call *call, u32 timeout);
 void kv_keeps_probe(struct kv_replica *replica);
 void kv_batch_send(struct kv_replica *replica, struct list_head *calls, u32 count);
 void kv_batch_init(struct kv_batch *batch);

@@ -356,10 +356,15 @@ static void op_read_done(struct paxos_core *core, void *cookie,
 	end(core, cookie, outcome, slot, true);
 }
 
-static bool op_asked(struct paxos_core *core, const struct paxos_asker *asker, u64 topic,
+static bool op_asked(struct paxos_core *core, struct paxos_asker *asker, u64 topic,
 		     const void *bytes, u32 len)
 {
-	host_of(core)->asker = *asker;
+	struct paxos_asker *last = &host_of(core)->asker;
+
+	if (last->member == asker->member && last->seq > asker->seq)
+		asker->seq = last->seq;
+	else
+		*last = *asker;
 	return host_of(core)->consumes;
 }
 

@@ -133,6 +133,21 @@ static void test_lost(void **state)
 	cluster_free(c);
 }
 
+/* As after a revert of member 2, in a cluster that has written nothing since. */
+static void test_seq(void **state)
+{
+	struct cluster *c = led(3);
+
+	c->hosts[1]->asker = (struct paxos_asker){ .member = 2, .seq = 1000000 };
+	query(c, 2, "q");
+	run(c, 2 * PAXOS_RTO_MIN_US);
+	assert_null(ended(c, 2, "q"));
+	answer(c, 1);
+	settle(c);
+	assert_answered(c, 2, 7, 42);
+	cluster_free(c);
+}
+
 static void test_limits(void **state)
 {
 	struct cluster *c = led(3);
@@ -189,6 +204,7 @@ int main(void)
 		TEST("nobody confirms a ballot below its promise", test_deposed),
 		TEST("a query and its answer end with their ballot", test_new_leader),
 		TEST("it is sent again to those who have not replied", test_lost),
+		TEST("a member whose numbers went back is told where to go on", test_seq),
 		TEST("as many queries as there are places, from their level on", test_limits),
 		TEST("a clock that leaps ends a reign, unless its member was silent", test_leap),
 	};

@@ -252,21 +252,55 @@ SCENARIO(a_host_that_lags_renews_nothing)
 	CHECK(exists(lease, 3) && !keep(lease));
 }
 
+SCENARIO(followers_stand_in_for_a_leader_without_its_agent)
+{
+	struct lease *lease;
+
+	found_idle("Election = no\n");
+	lease = hold(2);
+	service_stop(NODE(1));
+	task_sleep(4 * TTL);
+	let_go(lease);
+	CHECK(state(2, "leader") == 1 && !lease->failures);
+	CHECK(expires(lease, 2) < TTL + TTL / 10);
+}
+
+SCENARIO(a_reign_begins_however_long_a_commit_takes)
+{
+	struct lease *lease;
+	struct node *node;
+
+	found_idle("");
+	for_each_member(node) {
+		node->host->disk->latency = 6 * SECOND;
+		node->host->disk->steady = true;
+	}
+	lease = calloc(1, sizeof(*lease));
+	lease->host = 2;
+	lease->id = number_after(run(NULL, NODE(2), "paxosctl kv lease grant -t 60s 600s"), "");
+	UNTIL(keep(lease));
+}
+
 /* The host leads long before its store is back, and nobody can renew meanwhile. */
 SCENARIO(the_leases_of_a_snapshot_get_their_full_time)
 {
 	struct lease *lease;
 	uint64_t jitter;
 	unsigned int i;
+	char *command;
 
 	found(1, NARROW);
 	lease = hold(1);
-	for (i = 0; i < 100; i++)
-		CHECK(!look(NODE(1), "paxosctl kv put ballast/%u %030000u", i, 0)->status);
-	ON(1, "paxosctl snapshot take");
+	for (i = 0; i < 200; i++) {
+		CHECK(asprintf(&command, "paxosctl kv put ballast/%u %030000u", i, 0) > 0);
+		CHECK(process_wait(command_start(NODE(1), command), PATIENCE));
+		free(command);
+	}
+	ON(1, "paxosctl snapshot save /var/tmp/saved");
 	let_go(lease);
 	power_off(1);
 	power_on(1);
+	UNTIL(state(1, "leader") == 1);
 	jitter = hosts[1].jitter;
 	hosts[1].jitter = 20 * MILLISECOND;
 	UNTIL(exists(lease, 1));
