@@ -67,7 +67,7 @@ load_compaction_snapshots_and_restarts_raise_no_alarm() {
 	for i in 1 2 3; do not grep 'is not served' "$PAXOS_RUN/$i.log" >&2; done
 }
 
-# The renewals keep the log moving, and the lease is shorter than the reload.
+# The lease is shorter than the reload.
 one_that_differs_reloads_and_keeps_its_lease() {
 	local i lease
 	lease=$(field lease "$(on 3 paxosctl -j kv lease grant "$(term 2s 10s)")")

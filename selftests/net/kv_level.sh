@@ -68,7 +68,21 @@ it_all_comes_back_from_the_disks() {
 	kv 1 lease grant 60s --id 7
 }
 
+# figure NAME COMMAND...: that of selftests/bench/scale.
+figure() { "${@:2}" | tee /dev/stderr | awk -v name="$1" '$1 == name { print $3 }'; }
+
+# Here all keeps go through the log. The agents of all hosts may share one processor, and must
+# not cause pauses between them.
+keeps_share_entries_and_overtake_a_long_one() {
+	local entries
+	entries=$(figure entries on 2 chrt -f 99 scale leases 100 0 1)
+	((entries >= 1 && entries <= 50))
+	on 2 scale fill 0 3000
+	[ "$(figure overtook on 2 scale stall walks 3000)" -ge 1 ]
+	is 1 level 0
+}
+
 run_tests all_of_it_works_at_level_0 \
 	a_host_is_not_fenced_by_an_id_that_can_come_back \
 	a_watch_from_the_compacted_revision_hears_of_its_deletions \
-	it_all_comes_back_from_the_disks
+	it_all_comes_back_from_the_disks keeps_share_entries_and_overtake_a_long_one

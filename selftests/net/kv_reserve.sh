@@ -75,14 +75,19 @@ the_dlm_watches_when_clients_have_taken_all_watches() {
 	no_watch_is_left
 }
 
-# keeps_fill PLACES LEASE: one at a time, because keeps that come together share an entry.
+# The leader renews it in memory, from when it has kept all leases in the log.
+keeps() { on 1 paxosctl kv lease keep -t "${PATIENCE}s" "$1"; }
+has_kept_all() { on 1 paxosctl log | grep 'lease keep all' >&2; }
+
+# keeps_fill PLACES LEASE: that does not exist, so they go through the log. One at a time,
+# because keeps that come together share an entry.
 keeps_fill() {
 	local pending
 	for ((pending = $(state 1 pending) + 1; pending <= $1; pending++)); do
 		flood 1 keep "lease=u64:$2"
 		until_true is 1 pending "$pending"
 	done
-	on 1 nlsend -k keep group=u32:1 timeout=u32:1 "lease=u64:$2" | grep EAGAIN >&2
+	on 1 nlsend -k keep group=u32:1 timeout=u32:600000 "lease=u64:$2" | grep outcome=2 >&2
 }
 
 # While the agent is stopped nothing is chosen, so every request keeps its place.
@@ -94,14 +99,17 @@ no_kind_of_request_takes_the_places_of_a_more_urgent_one() {
 	client=$(grant 600s --id 7) lock=$(grant 600s) host=$(grant 600s)
 	# This is answered by the store's next tick, which sets the places aside.
 	on 1 nlsend -k watch group=u32:1 timeout=u32:2
+	until_true has_kept_all
 	begin storing 1
 	asked '0 .*' timeout 600000
 	kill -STOP "$(agent_pid 1)"
 	flood 1200 txn
 	until_true is 1 pending 896
 	on 1 nlsend propose group=u32:1 timeout=u32:1 value=text:x | grep EAGAIN >&2
-	keeps_fill 928 "$client"
-	keeps_fill 976 "$lock"
+	keeps_fill 928 "${client%?}6"
+	keeps_fill 976 "$((lock + 1000000))"
+	keeps "$client"
+	keeps "$lock"
 	flood 200 txn reserve=u8:1
 	until_true is 1 pending 1000
 	tell put view 0 new

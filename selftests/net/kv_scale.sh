@@ -18,25 +18,21 @@ shown() { local text && text=$(cat) && say "$text" && echo "$text"; }
 ask() { on "$1" nlsend -k -a "$2" group=u32:1 "${@:3}" | shown; }
 # figure NAME COMMAND...: that of selftests/bench/scale.
 figure() { "${@:2}" | shown | awk -v name="$1" '$1 == name { print $3 }'; }
-# keeps_per_entry LEASES: all are kept at once. The agents of all hosts may share one
-# processor, and must not cause pauses between the keeps.
-keeps_per_entry() { figure keeps_per_entry on 2 chrt -f 99 scale leases "$1" 0 1; }
 user() { device "$2" paxos_kv_user && at "$1" "$2" open 1 5000; }
 
-keeps_of_many_leases_share_entries() {
+keeps_of_many_leases_make_no_entry() {
 	need_module paxos_kv_user
 	# Host 1 must go on leading without a quorum.
 	cluster up 3 --set Election=no
 	lead 1
-	[ "$(keeps_per_entry 100)" -ge 2 ]
+	until_true has_its_limit
+	[ "$(figure entries on 2 scale leases 1000 0 2)" -eq 0 ]
 }
-
-keeps_overtake_a_long_entry() {
-	on 2 scale fill 0 "$KEYS"
-	[ "$(figure overtook on 2 scale stall walks "$KEYS")" -ge 1 ]
-}
+# The agent sets it once the store is in use.
+has_its_limit() { kv 1 put first key && on 1 paxosctl log | grep 'kv: limit' >&2; }
 
 a_large_deletion_is_swept_beside_the_log() {
+	on 2 scale fill 0 "$KEYS"
 	on 2 scale stall delete "$KEYS" >&2
 	on 2 scale stall recount "$KEYS" >&2
 	on 2 scale stall compact "$KEYS" >&2
@@ -160,7 +156,7 @@ long_reads_that_overlap_do_not_starve_the_sweep() {
 
 # long_entry FD COMPARES: it is being applied when this returns, because a keep has
 # overtaken it. In the end it lacks the room that history takes, so its call would be
-# parked and proposed again.
+# parked and proposed again. Sets chosen, a later slot, and kept, the keep's revision.
 long_entry() {
 	local lease
 	user 1 "$1"
@@ -172,7 +168,8 @@ long_entry() {
 	tell "$1" info
 	tell "$1" limit $(($(said "$1" used) + 8000))
 	tell "$1" long "$2" 16000
-	tell "$1" keep "$lease"
+	chosen=$(field slot "$(on 1 paxosctl -j propose after)")
+	kept=$(field revision "$(on 1 paxosctl -j kv lease keep -t "${PATIENCE}s" "$lease")")
 }
 # refusal_stood FD: the call has ended once, with PAXOS_KV_STATUS_NO_SPACE.
 refusal_stood() {
@@ -189,6 +186,7 @@ a_subsystem_closes_the_store_in_the_middle_of_its_long_entry() {
 
 a_group_goes_in_the_middle_of_a_long_entry() {
 	long_entry 5 48
+	[ "$kept" -lt "$chosen" ]
 	on 1 paxosctl group del 1
 	until_true says 5 chosen 1
 	refusal_stood 5
@@ -208,8 +206,8 @@ a_group_goes_while_reads_are_set_aside() {
 	until_true rmmod paxos_kv
 }
 
-run_tests keeps_of_many_leases_share_entries \
-	keeps_overtake_a_long_entry a_large_deletion_is_swept_beside_the_log \
+run_tests keeps_of_many_leases_make_no_entry \
+	a_large_deletion_is_swept_beside_the_log \
 	each_of_many_watches_is_woken_by_its_own_key \
 	the_oldest_key_may_have_to_lack_a_sibling \
 	a_subsystem_gets_large_values_only_if_it_allows_them so_does_a_program \

@@ -25,8 +25,16 @@ all_of() {
 	kvj "$1" lease list
 	kv "$1" get --prefix history/ -r "$revision"
 }
+# A new leader renews all leases in the log, which must not fall between two hosts' answers.
+has_kept_all() {
+	local json
+	json=$(kvj "$1" lease list)
+	kv "$1" lease keep "$(number lease <<<"${json%%$'\n'*}")"
+	[ "$json" = "$(kvj "$1" lease list)" ]
+}
 same_stores() {
 	local i
+	until_true has_kept_all "$1"
 	all_of "$1" >"$work/all-$1"
 	for i in "${@:2}"; do
 		all_of "$i" >"$work/all-$i"

@@ -522,15 +522,18 @@ static void keys(void)
 
 static bool is_hidden(struct mnl_socket *socket, uint64_t lease)
 {
-	uint64_t renewed;
+	uint64_t remaining;
 
-	CHECK(!show(root, lease));
-	renewed = got.numbers[PAXOS_KV_A_RENEWED];
+	/* Once it has aged this much, a renewal of any kind shows. */
+	while (CHECK(!show(root, lease)),
+	       got.numbers[PAXOS_KV_A_REMAINING] > got.numbers[PAXOS_KV_A_TTL] - 300)
+		usleep(100000);
+	remaining = got.numbers[PAXOS_KV_A_REMAINING];
 	return show(socket, lease) == -EKEYEXPIRED &&
 	       put(socket, "app/on", lease) == PAXOS_KV_STATUS_NO_LEASE &&
 	       on_lease(socket, PAXOS_KV_CMD_KEEP, lease) == PAXOS_KV_STATUS_NO_LEASE &&
 	       on_lease(socket, PAXOS_KV_CMD_REVOKE, lease) == PAXOS_KV_STATUS_NO_LEASE &&
-	       !show(root, lease) && got.numbers[PAXOS_KV_A_RENEWED] == renewed;
+	       !show(root, lease) && got.numbers[PAXOS_KV_A_REMAINING] <= remaining;
 }
 
 static void leases(void)

@@ -210,7 +210,9 @@ void run_leases(const uint64_t *number)
 		if (i % 256 == 255 || i + 1 == count)
 			await_ends(i + 1);
 	}
-	first = CALL(INFO)->revision;
+	/* by then the leader has kept them all in the log */
+	sleep(1);
+	first = CALL(BARRIER)->revision;
 	paxos_client_set_batch(client, !number[1]);
 	before = busy();
 	start = place_clock();
@@ -224,6 +226,6 @@ void run_leases(const uint64_t *number)
 	}
 	await_ends(count + keeps);
 	report("keep", count, (int64_t)(busy() - before) / (int64_t)keeps);
-	report("keeps_per_entry", count, keeps / (CALL(INFO)->revision - first));
+	report("entries", count, CALL(INFO)->revision - first);
 	free(leases);
 }

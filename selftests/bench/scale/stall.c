@@ -11,7 +11,10 @@
 #define PAUSE_US	5000
 #define COMPARES	128
 
-/* @overtook: how many keeps were answered while the store stayed at one revision. */
+/*
+ * @overtook: how many keeps were answered while the store stayed at one revision.
+ * That shows something only below feature level 7, where each keep is an entry.
+ */
 static struct probe {
 	atomic_bool runs, stops;
 	uint64_t longest, overtook;

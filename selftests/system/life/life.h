@@ -53,6 +53,7 @@ struct step {
  * @sizes are lines for [Group]. @think is a client's mean time between calls; 0: no clients.
  * So many large keys of @ballast make snapshots take their time. With @one_file, hosts have no
  * Self. @manual turns AutoReplace off.
+ * A scenario may found a cluster @leaderless, which does not reach the feature level.
  * With @default_encryption, the files have no Encryption line.
  * With @never_paused, the hosts keep the promise of NeverPaused. For @holders, see struct holder.
  * No runbook leaves fewer than @voters_min voters.
@@ -62,7 +63,7 @@ extern struct settings {
 	const char *sizes;
 	uint64_t capacity, think;
 	unsigned int value_size, ballast;
-	bool one_file, manual, default_encryption, never_paused, holders;
+	bool one_file, manual, default_encryption, never_paused, holders, leaderless;
 } settings;
 
 static inline uint64_t pick(struct step *step, uint64_t bound)

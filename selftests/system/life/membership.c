@@ -115,7 +115,8 @@ void cluster_await_level(void)
 	struct node *node;
 
 	for_each_member(node)
-		while (!strstr(look(node, "paxosctl -j level")->out.text, "\"level\":7,"))
+		while (!settings.leaderless &&
+		       !strstr(look(node, "paxosctl -j level")->out.text, "\"level\":7,"))
 			if (!patience_left(&patience))
 				fail("host%u never reaches the feature level", NUMBER(node));
 }

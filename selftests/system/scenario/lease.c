@@ -229,7 +229,7 @@ SCENARIO(a_member_that_misses_renewals_ends_no_lease_even_once_it_leads)
 	found_idle("");
 	lease = hold(2);
 	cut(2, 3, TRAFFIC_KERNEL);
-	task_sleep(5 * TTL);
+	task_sleep(4 * TTL + TTL / 2);
 	CHECK(state(1, "leader") == 1);
 	let_go(lease);
 	CHECK(!lease->failures);
@@ -255,8 +255,13 @@ SCENARIO(a_host_that_lags_renews_nothing)
 SCENARIO(followers_stand_in_for_a_leader_without_its_agent)
 {
 	struct lease *lease;
+	struct node *node;
 
-	found_idle("Election = no\n");
+	found_idle("");
+	for_each_member(node) {
+		config_set(node, "Election", "no");
+		CHECK(service_reload(&calm, node));
+	}
 	lease = hold(2);
 	service_stop(NODE(1));
 	task_sleep(4 * TTL);
@@ -281,32 +286,31 @@ SCENARIO(a_reign_begins_however_long_a_commit_takes)
 	UNTIL(keep(lease));
 }
 
-/* The host leads long before its store is back, and nobody can renew meanwhile. */
+/* Below level 7, a follower ends leases without asking. Host 5 holds the level down. */
 SCENARIO(the_leases_of_a_snapshot_get_their_full_time)
 {
-	struct lease *lease;
-	uint64_t jitter;
-	unsigned int i;
-	char *command;
+	struct lease lease = { .host = 1 };
+	struct node *node;
 
-	found(1, NARROW);
-	lease = hold(1);
-	for (i = 0; i < 200; i++) {
-		CHECK(asprintf(&command, "paxosctl kv put ballast/%u %030000u", i, 0) > 0);
-		CHECK(process_wait(command_start(NODE(1), command), PATIENCE));
-		free(command);
-	}
-	ON(1, "paxosctl snapshot save /var/tmp/saved");
-	let_go(lease);
-	power_off(1);
-	power_on(1);
-	UNTIL(state(1, "leader") == 1);
-	jitter = hosts[1].jitter;
-	hosts[1].jitter = 20 * MILLISECOND;
-	UNTIL(exists(lease, 1));
-	hosts[1].jitter = jitter;
-	lease->safe = world_now + TTL - 500 * MILLISECOND;
-	expires(lease, 1);
+	settings.founders = 5;
+	settings.sizes = "Election = no\nLogSpace = 16M\nMemory = 4M\n";
+	settings.leaderless = true;
+	cluster_found(&calm);
+	for_each_member(node)
+		UNTIL(state(NUMBER(node), "incarnation"));
+	power_off(5);
+	task_sleep(5 * SECOND);
+	insist(NULL, NODE(1), "paxosctl campaign --wait");
+	ON(3, "paxosctl kv put first key");
+	task_sleep(60 * SECOND);
+	hosts[3].disk->frozen_until = world_now + 10 * SECOND;
+	fill(1, 2200, 8000);
+	lease.safe = world_now + 30 * SECOND;
+	lease.id = number_after(run(NULL, NODE(1), "paxosctl kv lease grant 30s"), "");
+	ON(1, "paxosctl kv put --lease %" PRIu64 " %" PRIu64 " held", lease.id, lease.id);
+	fill(1, 2200, 8000);
+	expires(&lease, 1);
+	CHECK(!state(3, "level") && state(3, "log_first") > lease.id);
 }
 
 static struct {
