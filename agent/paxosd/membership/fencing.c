@@ -66,7 +66,7 @@ static void judge_lease(struct fencing *fencing, const struct own *own)
 		fencing->slow = SLOW_LOOKS;
 	} else if (own->armed && own->took > limit / 2) {
 		warning_caution(WARNING_SLOW_LEASE,
-				"renewing this host's lease took %g s; above %g s the host may %s. Check the log disks and the network, or raise Lease in dlm.conf",
+				"renewing this host's lease took %g s; above %g s the host may %s. Check the network and the log disks, or raise Lease in dlm.conf",
 				own->took / 1000.0, limit / 1000.0, danger);
 		fencing->slow = SLOW_LOOKS;
 	} else if (!fencing->slow || !--fencing->slow) {

@@ -108,6 +108,19 @@ SCENARIO(a_blip_under_a_third_of_the_lease_changes_nothing)
 	}
 }
 
+SCENARIO(renewals_may_take_a_quarter_of_the_lease_and_are_warned_of)
+{
+	found_with_volume();
+	resets_forbidden = "while renewals are slow";
+	network.detour[3][1] = 2250 * MILLISECOND;
+	network.detour[3][2] = 2250 * MILLISECOND;
+	UNTIL(shows(3, "renewing this host's lease took"));
+	task_sleep(30 * SECOND);
+	network.detour[3][1] = 0;
+	network.detour[3][2] = 0;
+	check_unharmed();
+}
+
 SCENARIO(a_change_of_leader_costs_no_lease)
 {
 	unsigned int host;

@@ -84,22 +84,6 @@ one_lost_network_costs_no_lease() {
 	done
 }
 
-takes() { [ "$(kernel 3 took)" -ge "$1" ]; }
-
-# A commit waits for two to six disk requests: a write and a flush, those of the batch
-# before it, and at times the journal. So a single keep says little about the next one,
-# and the delay is fixed: four requests exceed a quarter of the lease, and six stay
-# below the 4.36 s after which a keep no longer feeds the watchdog.
-commits_may_take_a_quarter_of_the_lease_and_are_warned_of() {
-	delay 570
-	until_true takes $((TTL / 4))
-	until_true warns 3 "renewing this host's lease took"
-	sleep 30
-	delay 0
-	unharmed
-	until_true is_fine 3
-}
-
 # The window is full for longer than a lease, and each host has seconds of proposals waiting.
 overload_costs_no_lease() {
 	local i clients=()
@@ -180,7 +164,7 @@ all_leave() {
 }
 
 run_tests three_hosts_are_armed one_lost_network_costs_no_lease \
-	commits_may_take_a_quarter_of_the_lease_and_are_warned_of overload_costs_no_lease \
+	overload_costs_no_lease \
 	a_host_keeps_its_lease_without_its_agent \
 	${EVENTS:+a_host_keeps_its_lease_while_its_log_disk_stands_still} \
 	a_full_store_costs_no_lease ${EVENTS:+random_events_cost_no_lease} all_leave
