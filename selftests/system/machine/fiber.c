@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <ucontext.h>
 #include "fiber.h"
 #include "schedule.h"
@@ -18,6 +19,7 @@
 #define GUARD_SIZE	(64 << 10)
 /* More than fiber_leave() and fiber_fork() keep below their frame addresses. */
 #define FRAME_SIZE	512
+#define CHUNK		512	/* words */
 
 #pragma weak __sanitizer_start_switch_fiber
 #pragma weak __sanitizer_finish_switch_fiber
@@ -30,6 +32,7 @@
  * @saved: its frames, while those of another fiber are in their place
  * @forked: its frames as they were at the fork, from @forked_low on
  * @variables: are exchanged with @other_variables while it runs
+ * @kept: by chunk of @other_variables. The others stand for zeros, as most of a program's variables are
  */
 struct fiber {
 	void *jump[5];
@@ -41,6 +44,7 @@ struct fiber {
 	char *saved, *forked, *forked_low;
 	long *variables, *other_variables;
 	size_t n_variables;
+	bool kept[2048];
 };
 
 static struct fiber *running;
@@ -99,16 +103,32 @@ static bool is_on_own_stack(const struct fiber *fiber)
 	return fiber->started && !fiber->lender;
 }
 
-static void variables_exchange(const struct fiber *child)
+static bool chunk_is_zero(const long *words)
 {
-	volatile long *one = child->variables, *other = child->other_variables;
-	size_t n;
+	long bits = 0;
+	size_t i;
+
+	for (i = 0; i < CHUNK; i++)
+		bits |= words[i];
+	return !bits;
+}
+
+/* Give the other variables those of the process. With @exchange, the process gets theirs. */
+static void variables_copy(struct fiber *child, bool exchange)
+{
+	size_t at, n;
 	long word;
 
-	for (n = child->n_variables; n--; one++, other++) {
-		word = *one;
-		if (word != *other) {
-			*one = *other;
+	for (at = 0; at < child->n_variables; at += CHUNK) {
+		volatile long *one = child->variables + at, *other = child->other_variables + at;
+		const bool kept = exchange && child->kept[at / CHUNK];
+
+		n = MIN(CHUNK, child->n_variables - at);
+		child->kept[at / CHUNK] = kept || n < CHUNK || !chunk_is_zero(child->variables + at);
+		for (; child->kept[at / CHUNK] && n--; one++, other++) {
+			word = *one;
+			if (exchange && word != (kept ? *other : 0))
+				*one = kept ? *other : 0;
 			*other = word;
 		}
 	}
@@ -119,12 +139,12 @@ static void fork_enter(struct fiber *child)
 	if (is_on_own_stack(child->lender))
 		frames_save(child->lender);
 	frames_restore(child);
-	variables_exchange(child);
+	variables_copy(child, true);
 }
 
 static void fork_leave(struct fiber *child)
 {
-	variables_exchange(child);
+	variables_copy(child, true);
 	frames_save(child);
 	if (is_on_own_stack(child->lender))
 		frames_restore(child->lender);
@@ -132,15 +152,15 @@ static void fork_leave(struct fiber *child)
 
 bool fiber_fork(struct fiber *child, long *variables, size_t n)
 {
-	const volatile long *from = variables;
 	size_t size;
 
 	child->lender = running->lender ?: running;
 	child->variables = variables;
 	child->n_variables = n;
 	child->other_variables = ON_HOST(NULL, realloc(child->other_variables, n * sizeof(long) + 1));
-	while (n--)
-		child->other_variables[n] = from[n];
+	if (n > COUNT(child->kept) * CHUNK)
+		fail("a program has too many variables to fork");
+	variables_copy(child, false);
 	child->low = (char *)__builtin_frame_address(0) - FRAME_SIZE;
 	child->started = true;
 	if (__builtin_setjmp(child->jump)) {
