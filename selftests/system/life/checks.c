@@ -51,8 +51,9 @@ void check_journal(const struct node *node, const char *line)
 		fail("the healthy host%u starts over", NUMBER(node));
 	if (strstr(line, "is now a voter") && sscanf(line, "paxosd: member %u", &id) == 1)
 		check_promotion(id);
+	/* A reverted host takes members that have restarted for copies. */
 	if (disk && sscanf(disk, "the disk of member %u", &id) == 1 && strstr(disk, "went back") &&
-	    !id_is_wounded(id))
+	    !id_is_wounded(id) && clock_lost(node->host, AFTERMATH) < LOST_IN_REVERT)
 		fail("host%u accuses a healthy member: %s", NUMBER(node), line);
 }
 

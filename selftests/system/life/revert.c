@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A virtual machine's snapshot with memory: it is reverted to one, or runs as a clone from one. */
 
+#include <string.h>
 #include "checks.h"
 #include "history.h"
 #include "machine/snapshot.h"
@@ -99,6 +100,12 @@ static struct node *victim_take(struct step *step)
 	return node;
 }
 
+/* Other faults may have cut it off, and restarted members, which "could be copies". */
+static bool is_among_strangers(const struct step *step, const struct node *node)
+{
+	return step->action->company != QUIET && strstr(node->last_words, "a copy that has run ahead");
+}
+
 /* Unless it is @noticed in any case, it has until the faults have been over for a while. */
 static void victim_release(struct step *step, struct node *node, bool noticed)
 {
@@ -112,7 +119,7 @@ static void victim_release(struct step *step, struct node *node, bool noticed)
 			fail("host%u has lost its votes with its memory, and nobody stops it", NUMBER(node));
 	if (node->refused) {
 		narrate("host%u says: %s", NUMBER(node), node->last_words);
-		if (cluster_heals_itself())
+		if (cluster_heals_itself() && !is_among_strangers(step, node))
 			fail("host%u does not return by itself: %s", NUMBER(node), node->last_words);
 		node_rejoin(step, node);
 	}

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Snapshots with memory: see that section of paxosd(8). */
 
-#include "machine/snapshot.h"
 #include "scenario.h"
 
 /* With its network down, the put gets the number of one that is in the log. */
@@ -40,4 +39,41 @@ SCENARIO(a_reverted_follower_takes_no_earlier_answer_and_returns)
 SCENARIO(so_does_a_leader_with_a_generation_id)
 {
 	revert_and_put(1, true);
+}
+
+/* The others reboot after the snapshot, and the network of host 3 is @down for so long after the revert. */
+static void revert_among_strangers(uint64_t down)
+{
+	struct snapshot *snapshot;
+
+	hosts[3].revertible = true;
+	found(3, "");
+	task_sleep(draw(4 * SECOND));
+	snapshot = node_snapshot(NODE(3));
+	power_off(1);
+	power_off(2);
+	power_on(1);
+	power_on(2);
+	check_fine();
+	ON(3, "paxosctl kv put later x");
+	task_sleep(SECOND);
+	host_isolate(&hosts[3], 1);
+	node_resume(NODE(3), snapshot, false);
+	NODE(3)->wounded = true;
+	task_sleep(down);
+	host_isolate(&hosts[3], -1);
+	UNTIL(NODE(3)->renewed || NODE(3)->refused);
+}
+
+SCENARIO(it_returns_though_the_others_have_restarted)
+{
+	revert_among_strangers(3 * SECOND / 2);
+	CHECK(NODE(3)->renewed);
+	check_fine();
+}
+
+SCENARIO(but_after_a_silence_it_asks_for_a_person)
+{
+	revert_among_strangers(6 * SECOND);
+	CHECK(NODE(3)->refused && strstr(NODE(3)->last_words, "paxosctl rejoin"));
 }
