@@ -54,16 +54,20 @@ static bool host_runs(const struct host *host)
 	return host->kernel && host->paused_until <= world_now;
 }
 
-static bool application_sends(struct host *host, const struct floating *floating)
+static bool host_sends(struct host *host, enum frame_kind kind, const struct floating *floating)
 {
 	struct host *caller = this_host;
 	bool sent;
 
 	this_host = host;
-	sent = host_runs(host) &&
-	       host->kernel->frame_send(&(struct frame){ FRAME_DATAGRAM, floating->address, CLIENT });
+	sent = host_runs(host) && host->kernel->frame_send(&(struct frame){ kind, floating->address, CLIENT });
 	this_host = caller;
 	return sent;
+}
+
+static bool application_sends(struct host *host, const struct floating *floating)
+{
+	return host_sends(host, FRAME_DATAGRAM, floating) || host_sends(host, FRAME_TRANSLATED, floating);
 }
 
 /* Law 8's exception: "A paused virtual machine" in failover.md. */
@@ -125,6 +129,8 @@ static void wire_tap(const struct frame *frame)
 	if (!floating)
 		return;
 	judge_senders(floating);
+	if (frame->kind == FRAME_TRANSLATED)
+		return;
 	judge_announcements(floating, frame);
 	client_receive(floating, frame);
 }

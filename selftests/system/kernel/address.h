@@ -85,6 +85,7 @@ extern struct mutex rtnl_mutex;
 
 void register_inetaddr_notifier(struct notifier_block *block);
 bool interface_has(__be32 address);
+bool interface_had(__be32 address);
 /* Like snprintf(), with one %pI4. */
 void address_snprintf(char *text, size_t size, const char *format, ...);
 

@@ -12,6 +12,8 @@ enum { RTM_NEWADDR = 20, RTM_DELADDR, RTM_GETADDR };
 
 DEFINE_MUTEX(rtnl_mutex);
 static struct notifier_block *notifiers;
+/* By address: not NULL once it has been removed. */
+static struct xarray removed;
 
 void register_inetaddr_notifier(struct notifier_block *block)
 {
@@ -40,6 +42,11 @@ static struct in_ifaddr **interface_find(__be32 address)
 bool interface_has(__be32 address)
 {
 	return *interface_find(address);
+}
+
+bool interface_had(__be32 address)
+{
+	return xa_load(&removed, address);
 }
 
 static int interface_add(const struct ifaddrmsg *request, struct nlattr **attrs)
@@ -75,6 +82,7 @@ static int interface_remove(const struct ifaddrmsg *request, struct nlattr **att
 	if (!ifa || ifa->ifa_prefixlen != request->ifa_prefixlen)
 		return -EADDRNOTAVAIL;
 	*link = ifa->ifa_next;
+	xa_store(&removed, ifa->ifa_local, &eth0, GFP_KERNEL);
 	interface_notify(NETDEV_DOWN, ifa);
 	kfree(ifa);
 	return 0;

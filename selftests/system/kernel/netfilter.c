@@ -56,7 +56,7 @@ static bool arp_passes(const struct frame *frame)
 
 bool frame_send(const struct frame *frame)
 {
-	if (!interface_has(frame->from) ||
+	if (!(frame->kind == FRAME_TRANSLATED ? interface_had : interface_has)(frame->from) ||
 	    !(frame_is_arp(frame) ? arp_passes(frame) : ip_passes(frame, NF_INET_POST_ROUTING)))
 		return false;
 	if (network.tap)

@@ -23,9 +23,15 @@ enum traffic {
 	TRAFFIC_ALL = 7,
 };
 
-/* The traffic of floating addresses, which uses no socket. For ARP, @from is the sender's address. */
+/*
+ * The traffic of floating addresses, which uses no socket. For ARP, @from is the sender's address.
+ * FRAME_TRANSLATED is of a connection through NAT: it needs no address on the interface, but the
+ * host must have had it since its boot.
+ */
 struct frame {
-	enum { FRAME_ARP_REQUEST, FRAME_ARP_REPLY, FRAME_DATAGRAM, FRAME_PING, FRAME_PONG } kind;
+	enum frame_kind {
+		FRAME_ARP_REQUEST, FRAME_ARP_REPLY, FRAME_DATAGRAM, FRAME_TRANSLATED, FRAME_PING, FRAME_PONG,
+	} kind;
 	uint32_t from, to;
 };
 
