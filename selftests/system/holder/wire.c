@@ -168,6 +168,18 @@ static struct host *floating_sender(const struct floating *floating)
 	return NULL;
 }
 
+/* An application that resumes sends at once, before its host has heard from the group. */
+static uint64_t next_try(void)
+{
+	uint64_t next = world_now + TICK;
+	const struct host *host;
+
+	for_each_host(host)
+		if (host->paused_until > world_now)
+			next = MIN(next, host->paused_until);
+	return next;
+}
+
 static void wire_run(void *context)
 {
 	struct floating *floating = context;
@@ -175,7 +187,7 @@ static void wire_run(void *context)
 	for (;;) {
 		floating_sender(floating);
 		client_ping(floating);
-		task_sleep(TICK);
+		task_sleep(next_try() - world_now);
 	}
 }
 
