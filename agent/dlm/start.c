@@ -21,7 +21,7 @@
 #define CLUSTERS "dlm/cluster/"
 #define AGAIN_MS 1000
 #define BOOT_WAIT_S 90
-#define TAKEN_LEASES 3	/* each new leader gives a lease its whole time again */
+#define TAKEN_LEASES 16	/* a watchdog may stretch a lease fourfold, and each election prolongs it */
 
 /* The kernel draws a number each time it boots, and shows it to everybody. */
 static uint64_t read_life(void)

@@ -42,6 +42,21 @@ SCENARIO(a_member_moves_while_its_old_machine_still_has_a_lease)
 	UNTIL(logged(4, "paxos-dlm: host 2 is ready"));
 }
 
+SCENARIO(a_daemon_gives_up_if_another_host_keeps_a_lease_under_its_id)
+{
+	char lease[24];
+
+	found_with_volume();
+	unit_stop(NODE(2), DLM_UNIT);
+	CHECK(sscanf(strstr(look(NODE(1), "paxosctl -j kv lease grant 600s")->out.text, "\"lease\":"),
+		     "\"lease\":%23[0-9]", lease) == 1);
+	process_wait(process_start(NODE(1)->host, (const char *[]){
+		"paxosctl", "kv", "put", "--reserved", "--lease", lease, "dlm/host/2",
+		"id=2 life=22 lease=9000 watchdog=0 program=0 disks=0 name=twin", NULL,
+	}), PATIENCE);
+	REFUSED(3, "already registered, under the name twin", 2, "paxos-dlm");
+}
+
 /* A frozen host writes until it is off, and the disk may then take over a second for that write. */
 SCENARIO(the_next_holder_waits_for_the_last_write_of_a_host_that_was_switched_off)
 {
