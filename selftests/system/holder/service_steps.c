@@ -96,10 +96,11 @@ static bool fault_ailment(struct step *step)
 		[KEEPS_CRASHING] = "keeps crashing",
 	};
 	const enum ailment ailment = pick(step, AILMENTS);
-	const uint64_t duration = 2 * pick_duration(step);
+	const bool everywhere = !pick(step, 3), moves = pick(step, 3) && ailment <= SURVIVES_KILL;
+	/* Long enough for three failures on each host. */
+	const uint64_t duration = 2 * pick_duration(step) + (everywhere ? 25 * SECOND : 0);
 	struct service *service = service_pick(step);
 	struct node *one = ailment <= START_HANGS ? node_pick(step, VOTER, NULL) : host_pick(step, service);
-	const bool everywhere = !pick(step, 4), moves = pick(step, 2) && ailment <= SURVIVES_KILL;
 	struct process *move = NULL;
 	char command[NAME_SIZE];
 	struct node *node;
