@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # paxos-failover with an address, units and a check, and with its default times.
+# selftests/system/scenario/service.c has the rules that need no real kernel or shell.
 
 # shellcheck source-path=SCRIPTDIR source=hosts.bash
 . "${BASH_SOURCE[0]%/*}/hosts.bash"
@@ -84,17 +85,10 @@ a_former_owner_does_not_answer_through_nat() {
 	on 2 nft delete table ip published
 }
 
-it_returns_to_a_preferred_host_that_has_settled() {
-	failover prefer app host2
-	sleep 15
-	happened
-	settles_on 2
-	refused 1 'which it prefers' failover move app
-	failover prefer app none
-	moved 1 2
-}
-
 a_bad_file_and_a_restart_of_the_agent_change_nothing() {
+	failover move app host2
+	settles_on 2
+	moved 1 2
 	define 2 'Unit = db' 'Address = 10.77.0.300/24'
 	signal HUP m2
 	until_true has_logged m2 'not reloaded: .*app.failover:2: '
@@ -168,60 +162,10 @@ a_failing_check_moves_it_even_if_the_stop_hangs() {
 	has_logged m2 'web.service did not stop within 10 s'
 }
 
-a_check_has_time_to_pass_at_first() {
-	local move
-	failover retry app
-	settles_on 1
-	failover move app &
-	move=$!
-	sleep 13
-	listed 2 'starting.*the check fails'
-	rm "$work/host-2/sick"
-	wait $move
-	moved 1 2
-}
-
-a_unit_that_keeps_restarting_moves_once_a_standby_is_fit() {
-	failover drain 1
-	echo 1 >"$work/host-2/db.service.crashes"
-	sleep 12
-	listed 2 'failing.*was restarted'
-	failover drain --off 1
-	within 8 listed 1 running
-	rm "$work/host-2/db.service.crashes"
-	moved 2 1
-}
-
-a_service_that_fails_everywhere_stops_circling() {
-	touch "$work"/host-{1,2}/web.service.broken
-	echo failed >"$work/host-1/web.service"
-	until_true listed 1 'barred +3'
-	until_true listed 2 'barred +3'
-	forget_events
-	terminate m1
-	manager 1
-	within 10 warns 3 'app is not running on any host: .*web.service did not start.*retry app'
-	sleep 3
-	happened
-	rm "$work"/host-?/web.service.broken
-	failover retry app
-	until_true is_fine 3
-	failover move app 1
-	settles_on 1
-}
-
-a_start_that_hangs_moves_but_the_last_host_waits() {
-	touch "$work"/host-{1,2}/db.service.hangs
-	failover move app &
-	within 20 listed 1 starting
-	sleep 17
-	listed 1 'starting +0 +db.service is slow'
-	rm "$work"/host-?/db.service.hangs
-	settles_on 1
-}
-
 a_stop_that_fails_keeps_the_service_or_resets() {
-	forget_events
+	rm "$work/host-2/sick"
+	failover retry app
+	settles_on 1
 	touch "$work/host-1/db.service.immortal"
 	refused 1 'db.service cannot be stopped' failover move app
 	within 10 warns 3 'app is stopping on host 1 .*cannot be stopped'
@@ -232,19 +176,6 @@ a_stop_that_fails_keeps_the_service_or_resets() {
 	until_true grep b "$work/host-1/sysrq"
 	rm "$work/host-1/db.service.immortal"
 	settles_on 2
-}
-
-a_service_is_missed_until_it_is_forgotten() {
-	forget_events
-	terminate m2
-	within 3 listed 1 running
-	moved 2 1
-	refused 1 'stop paxos-failover@app on host 1' failover forget app
-	terminate m1
-	within 10 warns 3 'app is not running on any host: waiting for paxos-failover@app'
-	failover forget app
-	until_true is_fine 3
-	on 3 paxosctl kv get --prefix dlm/failover/ | not grep .
 }
 
 # afresh LINE...: host 1 runs this definition, and host 2 stands by.
@@ -273,23 +204,6 @@ an_address_alone_moves_after_the_lease() {
 	[ $took -lt 6000000 ]
 }
 
-# The stop outlasts Lease and KillAfter, and leaves a child that ignores SIGTERM.
-a_handover_takes_as_long_as_the_stop() {
-	afresh 'Unit = db web' 'Lease = 2s' 'KillAfter = 2s' 'StopTimeout = 10s'
-	touch "$work"/host-1/web.service.{slow,child}
-	failover move app &
-	sleep 6
-	happened
-	rm "$work/host-1/web.service.slow"
-	sleep 2
-	grep terminated "$work/host-1/web.service.child"
-	happened '1 inactive web'
-	until_true [ ! -e "$work/host-1/web.service.child" ]
-	sleep 1.5
-	happened '1 inactive db' '2 active db' '2 active web'
-	wait $!
-}
-
 # Without systemd's help. One unit would be restarted after a mere kill.
 units_are_killed_if_the_process_hangs_or_is_dead() {
 	afresh 'Unit = db web' 'Lease = 2s' 'KillAfter = 12s'
@@ -312,60 +226,14 @@ units_are_killed_if_the_process_hangs_or_is_dead() {
 	signal KILL m1
 	until_true has_started 2
 	moved 1 2
-}
-
-revoked_leases_do_not_let_two_standbys_start_early() {
-	local lease
-	afresh 'Unit = db web'
-	define 3 'Unit = db web'
-	manager 3
-	until_true listed 3 standby
-	touch "$work/host-1/web.service.slow"
-	signal STOP m1
-	for lease in $(on 3 paxosctl -j kv get --prefix dlm/failover/app/ |
-		grep -oE '"lease":"?[1-9][0-9]*' | tr -dc '0-9\n' | sort -u); do
-		on 3 paxosctl kv lease revoke --reserved "$lease"
-	done
-	sleep 1
-	signal CONT m1
-	until_true listed 1 stopping
-	on 3 paxosctl kv put --reserved 'dlm/failover/*/drain/1' 1
-	until_true has_started '[23]'
-	failover drain --off 1
-	happened '1 inactive web' '1 inactive db' "$(grep -m 1 '[23] active' "$work/events" | sed 'p; s/db/web/')"
-	terminate m3
-}
-
-a_failed_stop_blocks_the_takeover_even_after_the_process_has_ended() {
-	afresh 'Unit = db web' 'Lease = 2s' 'KillAfter = 2s'
-	touch "$work/host-1/db.service.immortal"
-	signal KILL m1
-	until_true has_ended m1
-	manager 1
-	until_true listed 1 'stopping.*cannot be stopped'
-	refused 1 'is not waiting' failover retry --stopped app
-	terminate m1
-	within 12 warns 3 'app waits for host 1: it could not stop.*retry --stopped app'
-	failover retry app
-	refused 1 'could not stop' failover move app
-	sleep 5
-	happened '1 inactive web'
-	failover retry --stopped app
-	until_true listed 2 running
 	terminate m2
 }
 
 run_tests a_service_needs_a_fit_standby its_parts_move_in_order_even_in_a_full_store \
-	a_former_owner_does_not_answer_through_nat it_returns_to_a_preferred_host_that_has_settled \
+	a_former_owner_does_not_answer_through_nat \
 	a_bad_file_and_a_restart_of_the_agent_change_nothing \
 	what_a_killed_process_has_left_is_stopped \
 	a_host_that_is_cut_off_stops_first_even_if_a_unit_is_slow \
 	after_a_lost_quorum_it_does_not_wait_for_another_lease \
-	a_failing_check_moves_it_even_if_the_stop_hangs a_check_has_time_to_pass_at_first \
-	a_unit_that_keeps_restarting_moves_once_a_standby_is_fit \
-	a_service_that_fails_everywhere_stops_circling a_start_that_hangs_moves_but_the_last_host_waits \
-	a_stop_that_fails_keeps_the_service_or_resets a_service_is_missed_until_it_is_forgotten \
-	an_address_alone_moves_after_the_lease a_handover_takes_as_long_as_the_stop \
-	units_are_killed_if_the_process_hangs_or_is_dead \
-	revoked_leases_do_not_let_two_standbys_start_early \
-	a_failed_stop_blocks_the_takeover_even_after_the_process_has_ended
+	a_failing_check_moves_it_even_if_the_stop_hangs a_stop_that_fails_keeps_the_service_or_resets \
+	an_address_alone_moves_after_the_lease units_are_killed_if_the_process_hangs_or_is_dead
