@@ -350,18 +350,29 @@ static const char *start_and_supervise(void)
 	return stop_reason ? NULL : why;
 }
 
+/* systemd then cancels starts and stops units, perhaps before it sends us SIGTERM. */
+static bool is_shutting_down(void)
+{
+	struct job job = { .timeout = EAGER_MS };
+
+	JOB(&job, "systemctl", "is-system-running");
+	return strstr(job.output, "stopping");
+}
+
 static bool serve(void)
 {
 	const char *failure = start_and_supervise();
 	uint32_t timeout = settings->policy.stop;
 
-	/* paxos-dlm or a shutdown may have ended a part before this process has heard why. */
-	if (failure) {
+	/* paxos-dlm may have closed a volume before this process has read why. */
+	if (failure)
 		session_sync();
-		session_wait(0);
-	}
-	if ((session.inert.cause || session.terminated) && must_stop())
+	if (session.inert.cause && must_stop())
 		failure = NULL;
+	if (failure && is_shutting_down()) {
+		stop_reason = "this host is shutting down";
+		failure = NULL;
+	}
 	if (failure)
 		record_failure(failure);
 	else

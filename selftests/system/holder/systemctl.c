@@ -64,11 +64,16 @@ static int act(struct unit *unit, char **argv)
 
 PROGRAM(systemctl, "systemctl")
 {
+	struct node *node = &nodes[this_host->number - 1];
 	int status = 0, i;
 
 	process_sleep(2 * MILLISECOND + draw(20 * MILLISECOND));
+	if (!strcmp(argv[1], "is-system-running")) {
+		status = units_are_shutting_down(node);
+		process_print(1, status ? "stopping\n" : "running\n");
+	}
 	for (i = 2; i < argc; i++)
 		if (argv[i][0] != '-')
-			status = act(unit_find(&nodes[this_host->number - 1], argv[i]), argv) ?: status;
+			status = act(unit_find(node, argv[i]), argv) ?: status;
 	return status;
 }

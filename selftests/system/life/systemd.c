@@ -60,6 +60,11 @@ void units_watch(struct node *node)
 	task_watch(&node->host->power_fails);
 }
 
+bool units_are_shutting_down(const struct node *node)
+{
+	return MANAGER(node)->shutting_down;
+}
+
 unsigned int unit_signal(const struct unit *unit, int signal)
 {
 	struct process *process;
@@ -310,7 +315,7 @@ static void unit_run(void *context)
 
 struct unit_job *unit_request(struct unit *unit, bool start)
 {
-	if (start && MANAGER(unit->node)->shutting_down)
+	if (start && units_are_shutting_down(unit->node))
 		return NULL;
 	if (unit->job && unit->job->start == start)
 		return unit->job;

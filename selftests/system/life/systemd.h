@@ -65,6 +65,7 @@ struct unit *unit_find(struct node *node, const char *name);
 struct unit_job *unit_request(struct unit *unit, bool start);
 /* The next block ends when any unit of @node changes, or the power fails. */
 void units_watch(struct node *node);
+bool units_are_shutting_down(const struct node *node);
 /* Returns how many processes it has. A @signal of 0 only counts them. */
 unsigned int unit_signal(const struct unit *unit, int signal);
 

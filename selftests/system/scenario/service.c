@@ -148,6 +148,9 @@ SCENARIO(a_shutdown_during_the_start_is_no_failure)
 	define();
 	start();
 	app->apps[0].start_takes = 3 * SECOND;
+	app->apps[0].stop_takes = SECOND;
+	/* So the daemon gets its SIGTERM only when that unit has stopped. */
+	app->apps[0].unit.after = app->daemon_name;
 	move_start();
 	UNTIL(apps_count(app, NODE(2)));
 	node_reboot(NODE(2));
