@@ -55,12 +55,9 @@ void apps_ail(struct service *service, struct node *node, enum ailment ailment, 
 		waiters_wake(&process->changed);
 }
 
-static bool ails(struct service *service, enum ailment ailment)
+static bool ails(const struct service *service, enum ailment ailment)
 {
-	if (!service->ailments[this_host->number][ailment])
-		return false;
-	service->troubled[this_host->number] = world_now;
-	return true;
+	return service->ailments[this_host->number][ailment];
 }
 
 static bool is_terminated(void)

@@ -19,10 +19,19 @@ static struct service *service_of(const struct process *process)
 	return PARENT(((const struct unit *)process->cgroup)->file, struct service, daemon);
 }
 
+static bool is_healthy(const struct service *service, unsigned int host)
+{
+	enum ailment ailment;
+
+	for (ailment = 0; ailment < AILMENTS; ailment++)
+		if (service->ailments[host][ailment])
+			return false;
+	return !service->troubled[host] || service->troubled[host] + AFTERMATH < world_now;
+}
+
 static void daemon_says(struct process *process, const char *line)
 {
 	const struct service *service = service_of(process);
-	const uint64_t troubled = service->troubled[process->host->number];
 	struct node *node = process->owner;
 
 	line = strstr(line, "paxos-failover: ") ?: line;
@@ -30,8 +39,7 @@ static void daemon_says(struct process *process, const char *line)
 	if (node->journal)
 		(void)ON_HOST(NULL, fprintf(node->journal, "%s\n", line));
 	paths_hear(line);
-	if (strstr(line, " on this host: ") && strstr(line, ": failure ") &&
-	    (!troubled || troubled + AFTERMATH < world_now))
+	if (strstr(line, " on this host: ") && strstr(line, ": failure ") && is_healthy(service, NUMBER(node)))
 		fail("the healthy %s is said to fail on host%u: %s", service->name, NUMBER(node), line);
 }
 

@@ -44,7 +44,7 @@ struct app {
  * @defined: the members have its file
  * @busy: a runbook has it
  * @ailments: by the host's number: how many faults cause each
- * @troubled: by the host's number: when it last had a reason to fail there
+ * @troubled: by the host's number: when a unit last crashed there, or an ailment began or ended
  */
 struct service {
 	char name[16], path[NAME_SIZE], marker[NAME_SIZE];
