@@ -220,10 +220,12 @@ SCENARIO(a_fence_command_that_fails_is_retried)
 	UNTIL(logged(2, "FenceCommand ended with status 1") >= 2);
 	UNTIL(shows(1, "host 3 (host3) has lost its lease and is not fenced"));
 	CHECK(last_write.node == NODE(3) && NODE(3)->host->boots == 1);
+	NODE(3)->off = true;
 	power_switch.fails--;
 	volume_await_writer(NODE(3));
+	CHECK(!NODE(3)->host->kernel);
+	node_switch_on(NODE(3));
 	check_fine();
-	CHECK(NODE(3)->host->boots == 2);
 }
 
 SCENARIO(a_person_can_confirm_that_a_host_is_off)
