@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/sysinfo.h>
 #include "base/scratch.h"
 #include "commands.h"
@@ -69,16 +70,6 @@ static void count_leases(const struct view *view, struct budget *budget)
 	budget->used += view->n_leases * KV_COST;
 }
 
-static uint64_t larger(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
-}
-
-static uint64_t smaller(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
 static void check_ram(const struct budget *budget, uint64_t limit)
 {
 	if (!store_ram_holds(budget->ram, limit))
@@ -94,10 +85,10 @@ static uint64_t choose_limit(const struct budget *budget, uint64_t limit)
 	show("the data takes %" PRIu64 " MiB in the store", in_mib(budget->used));
 	if (!limit) {
 		/* Other members may report a little less RAM than this one. */
-		limit = larger(smaller(highest / MIB * 7 / 8 * MIB, ETCD_QUOTA), STORE_LIMIT_DEFAULT);
-		limit = larger(limit, smaller(2 * in_mib(budget->used) * MIB, highest));
+		limit = MAX(MIN(highest / MIB * 7 / 8 * MIB, ETCD_QUOTA), STORE_LIMIT_DEFAULT);
+		limit = MAX(limit, MIN(2 * in_mib(budget->used) * MIB, highest));
 		/* If not even that holds the data, name the RAM. */
-		limit = larger(limit, (in_mib(budget->used) + 1) * MIB);
+		limit = MAX(limit, (in_mib(budget->used) + 1) * MIB);
 	}
 	if (limit <= budget->used)
 		errx(EXIT_FAILURE, "--limit leaves no room beyond the data");
