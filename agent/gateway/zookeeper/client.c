@@ -47,7 +47,7 @@ void client_close(struct client *client)
 void client_drop(struct client *client, enum drop why)
 {
 	if (client->state != CLIENT_CLOSED)
-		stats_drop(why, &client->identity.address, client_now(client));
+		stats_drop(why, NULL, &client->identity.address, client_now(client));
 	client->state = CLIENT_CLOSED;
 	connection_break(client->connection);
 }

@@ -61,7 +61,7 @@ static void login_refuse(struct request *request, const char *why)
 {
 	struct client *client = request->client;
 
-	stats_drop_because(DROP_SASL, why, &client->identity.address, client_now(client));
+	stats_drop(DROP_SASL, why, &client->identity.address, client_now(client));
 	request->last = true;
 	request_done(request, ZK_AUTH_FAILED);
 	/* Java's client reads a token whatever the error is. */
@@ -123,8 +123,7 @@ static void login_done(struct job *job)
 		client_close(client);
 	} else if (exchange->state == EXCHANGE_BROKEN) {
 		/* Clients do not try again after AuthFailed, and another gateway may work. */
-		stats_drop_because(DROP_SASL, exchange->why, &client->identity.address,
-				   client_now(client));
+		stats_drop(DROP_SASL, exchange->why, &client->identity.address, client_now(client));
 		client_close(client);
 	} else if (exchange->state != EXCHANGE_REFUSED) {
 		login_answer(login->request, exchange);
@@ -158,8 +157,8 @@ bool login_admits(const struct request *request)
 	if (!client->session.needs_sasl || client->identity.sasl ||
 	    request->verb->opcode == ZK_SASL || request->verb->opcode == ZK_AUTH)
 		return true;
-	stats_drop_because(DROP_SASL, "a gateway has RequireSASL, and it has not logged in",
-			   &client->identity.address, client_now(client));
+	stats_drop(DROP_SASL, "a gateway has RequireSASL, and it has not logged in",
+		   &client->identity.address, client_now(client));
 	jute_put_reply(client_out(client), request->xid, 0, ZK_NEEDS_SASL, 0);
 	client_close(client);
 	return false;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "base/utf8.h"
 #include "path.h"
 
 /*
@@ -7,23 +8,13 @@
  */
 static size_t path_character(const uint8_t *at, size_t left)
 {
-	const size_t length = *at < 0x80 ? 1 : *at < 0xe0 ? 2 : 3;
-	uint32_t code = length == 1 ? *at : *at & (0x7f >> length);
-	size_t i;
+	const size_t length = utf8_length(at, left);
+	uint32_t code;
 
-	if (length > left || (length > 1 && (*at < 0xc0 || *at > 0xef)))
-		return 0;
-	for (i = 1; i < length; i++) {
-		if ((at[i] & 0xc0) != 0x80)
-			return 0;
-		code = code << 6 | (at[i] & 0x3f);
-	}
-	if (length == 1)
-		return code >= 0x20 && code != 0x7f;
-	if (code < (length == 2 ? 0xa0 : 0x800) || (code >= 0xd800 && code <= 0xf8ff) ||
-	    code >= 0xfff0)
-		return 0;
-	return length;
+	if (length != 3)
+		return length > 3 || utf8_control(at, length) ? 0 : length;
+	code = (at[0] & 0x0f) << 12 | (at[1] & 0x3f) << 6 | (at[2] & 0x3f);
+	return (code >= 0xe000 && code <= 0xf8ff) || code >= 0xfff0 ? 0 : length;
 }
 
 bool path_valid(struct bytes path)

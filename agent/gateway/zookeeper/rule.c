@@ -69,7 +69,7 @@ static void rule_refuse(struct client *client, const char *why)
 {
 	if (client->state == CLIENT_CLOSED)
 		return;
-	stats_drop_because(DROP_RULE, why, &client->identity.address, client_now(client));
+	stats_drop(DROP_RULE, why, &client->identity.address, client_now(client));
 	client->state = CLIENT_CLOSED;
 	connection_break(client->connection);
 }

@@ -87,12 +87,12 @@ static enum limit stats_limit(enum drop why)
 	       why == DROP_MEMORY ? LIMIT_REQUEST_MEMORY : LIMITS;
 }
 
-void stats_drop_because(enum drop why, const char *text, const union address *address,
-			uint64_t now)
+void stats_drop(enum drop why, const char *text, const union address *address, uint64_t now)
 {
 	static uint64_t quiet_until[DROPS];
 	char name[ADDRESS_NAME_SIZE];
 
+	text = text ?: drops[why].text;
 	stats.drops[why]++;
 	if (stats_limit(why) != LIMITS)
 		refusal_note(stats_limit(why));
@@ -100,11 +100,6 @@ void stats_drop_because(enum drop why, const char *text, const union address *ad
 		say_warning("disconnecting %s: %s",
 			    address->any.sa_family ? address_name(address, name) : "a local client",
 			    text);
-}
-
-void stats_drop(enum drop why, const union address *address, uint64_t now)
-{
-	stats_drop_because(why, drops[why].text, address, now);
 }
 
 static uint64_t stats_read(const uint64_t *counter)

@@ -69,9 +69,8 @@ extern struct stats stats;
 
 /* Times are in microseconds. Each cause is logged once a minute at most. */
 void stats_answer(struct answers *answers, const struct request *request, uint64_t now);
-void stats_drop_because(enum drop why, const char *text, const union address *address,
-			uint64_t now);
-void stats_drop(enum drop why, const union address *address, uint64_t now);
+/* @text: NULL for the usual one. */
+void stats_drop(enum drop why, const char *text, const union address *address, uint64_t now);
 /* For dialect.metrics. */
 void stats_metrics(struct metrics_page *page, const struct wire_counters *counters);
 
