@@ -79,7 +79,7 @@ static const char *token_hidden(const char *line)
 	return "(not shown)";
 }
 
-static const char *token_file_read(const char *path, enum access access, char **secret)
+const char *access_load(const char *path, enum access access, char **secret)
 {
 	static char error[400], should[500];
 	const unsigned int before = n_tokens;
@@ -87,25 +87,17 @@ static const char *token_file_read(const char *path, enum access access, char **
 		{ .path = path, .error = error, .size = sizeof(error), .secret = token_hidden },
 		access, secret,
 	};
-	int result = config_load(&file.lines, token_add, &file);
+	int result;
 
+	if (*path != '/')
+		return "the absolute path of a file";
+	result = config_load(&file.lines, token_add, &file);
 	if (!result && (secret ? !*secret : n_tokens == before))
 		result = config_fault(&file.lines, 0, "it has none");
 	config_unload(&file.lines);
 	snprintf(should, sizeof(should), "a file with one token%s: %s",
 		 secret ? "" : " in each line", error);
 	return result ? should : NULL;
-}
-
-const char *access_load(const char *path, enum access access)
-{
-	return token_file_read(path, access, NULL);
-}
-
-const char *access_load_secret(const char *path, char **secret)
-{
-	return *path == '/' ? token_file_read(path, ACCESS_NONE, secret) :
-			      "the absolute path of a file";
 }
 
 bool access_has_files(void)

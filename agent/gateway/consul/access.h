@@ -16,10 +16,11 @@
 
 enum access { ACCESS_NONE, ACCESS_READ, ACCESS_WRITE };
 
-/* Grant @access to the tokens in a file. Returns NULL, or what the file must be. */
-const char *access_load(const char *path, enum access access);
-/* Read a file with one token into *@secret, which is allocated. Returns the same. */
-const char *access_load_secret(const char *path, char **secret);
+/*
+ * Grant @access to the tokens in a file; or, with @secret, allocate that for its only token.
+ * Returns NULL, or what the file must be.
+ */
+const char *access_load(const char *path, enum access access, char **secret);
 bool access_has_files(void);
 /* Before the mirror is loaded. */
 void access_start(void);

@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <strings.h>
 #include "body.h"
 #include "gateway/buffer.h"
 
@@ -216,4 +217,28 @@ bool parse_number(const char *text, uint64_t *number)
 	errno = 0;
 	*number = strtoull(text, &end, 10);
 	return isdigit((unsigned char)*text) && !*end && !errno;
+}
+
+bool parse_bool(const char *text, bool *yes)
+{
+	*yes = !strcasecmp(text, "true") || !strcasecmp(text, "t") || !strcmp(text, "1");
+	return *yes || !strcasecmp(text, "false") || !strcasecmp(text, "f") || !strcmp(text, "0");
+}
+
+bool word_among(const char *word, const char *const *words)
+{
+	while (*words && strcasecmp(*words, word))
+		words++;
+	return *words;
+}
+
+bool word_listed(const char *word, const json_t *array)
+{
+	const json_t *each;
+	size_t i;
+
+	json_array_foreach(array, i, each)
+		if (!strcasecmp(json_string_value(each) ?: "", word))
+			return true;
+	return false;
 }

@@ -41,5 +41,9 @@ void body_default_namespace(const json_t *object, struct fault *fault);
 
 bool parse_duration(const char *text, int64_t *ns);
 bool parse_number(const char *text, uint64_t *number);
+bool parse_bool(const char *text, bool *yes);
+/* Both ignore case. @words end with NULL. */
+bool word_among(const char *word, const char *const *words);
+bool word_listed(const char *word, const json_t *array);
 
 #endif

@@ -10,12 +10,6 @@
 
 #define NODE_DENIED RIGHTS_DENIED ": the client's token may not write its node"
 
-struct renewal {
-	struct request *request;
-	struct feed_wait wait;
-	struct store_call keep;
-};
-
 void fleet_check_request(const struct request *request, struct fault *fault)
 {
 	const char *node = request->rest;
@@ -55,7 +49,7 @@ static void renewal_reply(struct request *request, bool renewed)
 
 static void renewal_kept(struct store_call *keep, const struct paxos_result *result)
 {
-	struct request *request = owner_of(keep, struct renewal, keep)->request;
+	struct request *request = owner_of(keep, struct request, ask);
 
 	if (result->error && result->error != -EKEYEXPIRED)
 		reply_error(request, result->error);
@@ -63,49 +57,34 @@ static void renewal_kept(struct store_call *keep, const struct paxos_result *res
 		renewal_reply(request, !result->error);
 }
 
-static void renewal_keep(struct feed_wait *wait)
+static void renewal_keep(struct request *request)
 {
-	struct renewal *renewal = owner_of(wait, struct renewal, wait);
-	struct request *request = renewal->request;
 	const struct record *alive = mirror_get(KEY(LAYOUT_ALIVE, request->rest, NULL));
 	struct fault fault = { 0 };
 
-	request->ended = NULL;
 	fleet_check_node(request, &fault);
 	/* This replica may be stale. The client's next commit finds out. */
 	if (fault.code || !alive)
 		renewal_reply(request, false);
 	else
-		store_ask(consul->store, &renewal->keep, &(struct paxos_request){
+		store_ask(consul->store, &request->ask, &(struct paxos_request){
 			.op = PAXOS_OP_KEEP, .lease = alive->lease,
 		}, renewal_kept);
-}
-
-static void renewal_ended(struct request *request)
-{
-	feed_cancel(request->context);
 }
 
 static void fleet_renew(struct request *request)
 {
 	struct fault fault = { 0 };
-	struct renewal *renewal;
 
 	if (!request_object(request))
 		return;
 	fleet_check_request(request, &fault);
 	if (fault.code)
 		return reply_fault(request, &fault);
-	renewal = request_take(request, sizeof(*renewal));
-	if (!renewal)
-		return;
-	renewal->request = request;
 	/* It needs only its own record, so it does not wait for the end of a large revision. */
 	if (feed_runs())
-		return renewal_keep(&renewal->wait);
-	request->context = &renewal->wait;
-	request->ended = renewal_ended;
-	feed_await(&renewal->wait, 1, renewal_keep);
+		return renewal_keep(request);
+	request_locally(request, renewal_keep);
 }
 
 static void fleet_rights(struct request *request)

@@ -7,11 +7,6 @@
 #include "query.h"
 #include "txn.h"
 
-struct write {
-	struct store_call ask;
-	struct request *request;
-};
-
 /* Returns false if it has answered. */
 static bool kv_check(struct request *request, bool may_be_empty)
 {
@@ -88,7 +83,7 @@ static void kv_get(struct request *request)
 
 static void kv_written(struct store_call *ask, const struct paxos_result *result)
 {
-	struct request *request = ((struct write *)ask)->request;
+	struct request *request = owner_of(ask, struct request, ask);
 
 	if (result->error)
 		reply_error(request, result->error);
@@ -98,14 +93,7 @@ static void kv_written(struct store_call *ask, const struct paxos_result *result
 
 static void kv_write(struct request *request, struct batch *batch)
 {
-	struct write *write = request_take(request, sizeof(*write));
-
-	if (!write) {
-		batch_clear(batch);
-		return;
-	}
-	write->request = request;
-	if (!batch_send(batch, consul, &write->ask, kv_written))
+	if (!batch_send(batch, consul, &request->ask, kv_written))
 		reply_error(request, -ENOMEM);
 }
 

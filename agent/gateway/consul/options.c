@@ -149,23 +149,19 @@ static const char *set_server_name(struct settings *settings, const char *value)
 static const char *set_agent_token(struct settings *settings, const char *value)
 {
 	(void)settings;
-	return access_load_secret(value, &options.agent_token);
-}
-
-static const char *set_tokens(struct settings *settings, const char *value, enum access access)
-{
-	settings->tokens = true;
-	return value[0] == '/' ? access_load(value, access) : "the absolute path of a file";
+	return access_load(value, ACCESS_NONE, &options.agent_token);
 }
 
 static const char *set_write_tokens(struct settings *settings, const char *value)
 {
-	return set_tokens(settings, value, ACCESS_WRITE);
+	settings->tokens = true;
+	return access_load(value, ACCESS_WRITE, NULL);
 }
 
 static const char *set_read_tokens(struct settings *settings, const char *value)
 {
-	return set_tokens(settings, value, ACCESS_READ);
+	settings->tokens = true;
+	return access_load(value, ACCESS_READ, NULL);
 }
 
 static const char *set_acl(struct settings *settings, const char *value)
@@ -179,7 +175,7 @@ static const char *set_acl(struct settings *settings, const char *value)
 static const char *set_default_token(struct settings *settings, const char *value)
 {
 	(void)settings;
-	return access_load_secret(value, &options.default_token);
+	return access_load(value, ACCESS_NONE, &options.default_token);
 }
 
 const struct config_key options_keys[] = {

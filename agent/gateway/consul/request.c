@@ -4,6 +4,7 @@
 #include "gateway/aside.h"
 #include "gateway/net/timer.h"
 #include "gateway/refusal.h"
+#include "gateway/store/feed.h"
 #include "request.h"
 
 #define OBJECT_MOST (512 << 10)
@@ -41,6 +42,38 @@ bool request_keep_body(struct request *request)
 	if (copy && request->body.length)
 		request->body.at = memcpy(copy, request->body.at, request->body.length);
 	return copy;
+}
+
+struct waiting {
+	struct feed_wait wait;
+	struct request *request;
+	void (*serve)(struct request *request);
+};
+
+static void stop_waiting(struct request *request)
+{
+	feed_cancel(request->context);
+}
+
+static void loaded(struct feed_wait *wait)
+{
+	struct waiting *waiting = owner_of(wait, struct waiting, wait);
+
+	waiting->request->ended = NULL;
+	waiting->serve(waiting->request);
+}
+
+void request_locally(struct request *request, void (*serve)(struct request *request))
+{
+	struct waiting *waiting = request_take(request, sizeof(*waiting));
+
+	if (!waiting)
+		return;
+	waiting->request = request;
+	waiting->serve = serve;
+	request->context = &waiting->wait;
+	request->ended = stop_waiting;
+	feed_await(&waiting->wait, 1, loaded);
 }
 
 struct computation {

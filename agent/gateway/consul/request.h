@@ -7,6 +7,7 @@
 #include "acl/rights.h"
 #include "gateway/net/http1.h"
 #include "gateway/net/pace.h"
+#include "gateway/store/store.h"
 #include "layout.h"
 
 #define REPLY_TEXT "text/plain; charset=utf-8"
@@ -38,7 +39,7 @@ struct parameter {
  * @room: if set, it is called when the client has read
  * @task: serves it or sends its answer, if that has to wait. Also queued once the client has read
  * @query, @delivery: private to query.c and answer.c
- * @context: for the route
+ * @ask, @context: for the route
  */
 struct request {
 	struct call *call;
@@ -62,6 +63,7 @@ struct request {
 	struct task task;
 	struct query *query;
 	struct delivery *delivery;
+	struct store_call ask;
 	void *context;
 };
 
@@ -80,6 +82,8 @@ extern const struct route kv_routes[], txn_routes[], session_routes[], catalog_r
 void request_begin(struct http1 *http1, struct bytes body);
 /* Call its @ended now, instead of at the end. */
 void request_release(struct request *request);
+/* Call @serve once the mirror has been loaded, and has no half revision. */
+void request_locally(struct request *request, void (*serve)(struct request *request));
 /*
  * Call @work, and then @then unless that has set its fault, which is the answer. If the body is
  * large, @work runs on another thread, and this returns first.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <ctype.h>
+#include "catalog/internal.h"
 #include "gateway/store/consistency.h"
 #include "history.h"
 #include "options.h"
@@ -9,11 +10,6 @@
 #include "update.h"
 
 #define LOOKUP "failed session lookup: index error: "
-
-struct renewal {
-	struct store_call ask;
-	struct request *request;
-};
 
 const char *session_malformed(const char *id)
 {
@@ -37,11 +33,7 @@ static json_t *session_show(const struct record *session)
 	json_t *json = json_copy(session->json);
 
 	json_object_del(json, "Needs");
-	if (!json_object_set_new(json, "CreateIndex", json_integer(session->create)) &&
-	    !json_object_set_new(json, "ModifyIndex", json_integer(history_index(session->mod))))
-		return json;
-	json_decref(json);
-	return NULL;
+	return catalog_indexed(json, session);
 }
 
 static bool session_may(const struct request *request, const struct record *session,
@@ -141,19 +133,18 @@ static void session_renewed(struct request *request, int error)
 
 static void session_kept(struct store_call *ask, const struct paxos_result *result)
 {
-	session_renewed(((struct renewal *)ask)->request, result->error);
+	session_renewed(owner_of(ask, struct request, ask), result->error);
 }
 
 static void session_keep(struct request *request)
 {
 	const struct record *ttl = mirror_get(KEY(LAYOUT_TTL, request->rest, NULL));
 	const struct record *session = mirror_get(KEY(LAYOUT_SESSION, request->rest, NULL));
-	struct renewal *renewal = request->context;
 
 	if (session && !session_may(request, session, LEVEL_WRITE))
 		reply_text(request, 403, RIGHTS_DENIED);
 	else if (session_valid(session) && ttl)
-		store_ask(consul->store, &renewal->ask, &(struct paxos_request){
+		store_ask(consul->store, &request->ask, &(struct paxos_request){
 			.op = PAXOS_OP_KEEP, .lease = ttl->lease,
 		}, session_kept);
 	else
@@ -162,7 +153,7 @@ static void session_keep(struct request *request)
 
 static void session_confirmed(struct store_call *ask, const struct paxos_result *result)
 {
-	struct request *request = ((struct renewal *)ask)->request;
+	struct request *request = owner_of(ask, struct request, ask);
 	const struct record *ttl = mirror_get(KEY(LAYOUT_TTL, request->rest, NULL));
 
 	if (result->error)
@@ -176,14 +167,9 @@ static void session_confirmed(struct store_call *ask, const struct paxos_result 
 /* If a quorum confirms what the mirror has, this need not wait for the feed, which may be busy. */
 static void session_renew(struct request *request)
 {
-	struct renewal *renewal = request_take(request, sizeof(*renewal));
 	const struct record *ttl = NULL;
 	struct paxos_request get = space_read(consul);
 
-	if (!renewal)
-		return;
-	renewal->request = request;
-	request->context = renewal;
 	if (!session_malformed(request->rest))
 		ttl = mirror_get(KEY(LAYOUT_TTL, request->rest, NULL));
 	if (!ttl) {
@@ -191,7 +177,7 @@ static void session_renew(struct request *request)
 		return;
 	}
 	get.key = paxos_string(ttl->key);
-	store_read(consul->store, &renewal->ask, READ_LATEST, &get, session_confirmed);
+	store_read(consul->store, &request->ask, READ_LATEST, &get, session_confirmed);
 }
 
 bool session_expired(const struct record *session)

@@ -105,16 +105,12 @@ static struct bytes parse_value(struct txn *txn, const char *text, struct fault 
 /* Otherwise a misspelled Value would empty a key, and a misspelled KV would skip a check. */
 static void refuse_unknown(const json_t *object, const char *const *known, struct fault *fault)
 {
-	const char *const *candidate;
 	const json_t *value;
 	const char *name;
 
-	json_object_foreach((json_t *)object, name, value) {
-		for (candidate = known; *candidate && strcasecmp(*candidate, name); candidate++)
-			;
-		if (!*candidate)
+	json_object_foreach((json_t *)object, name, value)
+		if (!word_among(name, known))
 			fault_set(fault, 400, "Failed to parse body: unknown field \"%s\"", name);
-	}
 }
 
 static void parse_step(struct txn *txn, const json_t *operation, struct fault *fault)

@@ -5,7 +5,6 @@
 #include "api.h"
 #include "gateway/consul/agent/define.h"
 #include "gateway/consul/caller.h"
-#include "gateway/consul/history.h"
 #include "gateway/consul/query.h"
 #include "gateway/consul/stats.h"
 #include "gateway/consul/uuid.h"
@@ -50,9 +49,7 @@ static json_t *show(const struct record *record)
 		catalog_set(&shown, "Policies", json_incref(links));
 	json_decref(links);
 	catalog_set(&shown, "Hash", show_hash(record));
-	catalog_set(&shown, "CreateIndex", json_integer(record->create));
-	catalog_set(&shown, "ModifyIndex", json_integer(history_index(record->mod)));
-	return shown;
+	return catalog_indexed(shown, record);
 }
 
 static bool may(struct request *request, enum level level)
@@ -107,13 +104,8 @@ static void answer_self(struct request *request)
 static bool is_wanted(const struct request *request, const struct record *token)
 {
 	const char *policy = request_option(request, "policy") ?: "";
-	const json_t *id;
-	size_t i;
 
-	json_array_foreach(record_field(token, "Policies"), i, id)
-		if (!strcasecmp(json_string_value(id) ?: "", policy))
-			return true;
-	return !*policy;
+	return !*policy || word_listed(policy, record_field(token, "Policies"));
 }
 
 static void add_summary(struct draft *draft, const struct record *record)

@@ -67,13 +67,11 @@ const struct record *acl_token_of(const char *credential)
 /* Does a policy or an identity count in this datacenter? */
 static bool applies(const json_t *json)
 {
-	const json_t *list = json_object_get(json, "Datacenters"), *name;
+	const json_t *list = json_object_get(json, "Datacenters");
 	const char *only = json_string_value(json_object_get(json, "Datacenter"));
-	size_t i;
 
-	json_array_foreach(list, i, name)
-		if (!strcasecmp(json_string_value(name) ?: "", mode_datacenter()))
-			return true;
+	if (word_listed(mode_datacenter(), list))
+		return true;
 	return only ? !strcasecmp(only, mode_datacenter()) : !json_array_size(list);
 }
 

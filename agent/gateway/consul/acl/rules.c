@@ -17,13 +17,6 @@ struct place {
 	const char *kind, *name;
 };
 
-static bool is_among(const char *word, const char *const *words)
-{
-	while (*words && strcasecmp(*words, word))
-		words++;
-	return *words;
-}
-
 static void rules_refuse(const struct place *place, const char *word, const char *problem)
 {
 	char quote[80];
@@ -55,11 +48,11 @@ static void rules_kind(struct place place, json_t *value)
 		"event", "event_prefix", "query", "query_prefix", "identity", "identity_prefix", NULL,
 	};
 
-	if (is_among(place.kind, plain)) {
+	if (word_among(place.kind, plain)) {
 		place.name = "";
 		if (!json_is_string(value) || json_string_length(value))
 			rules_set(&place, value);
-	} else if (kind_named(place.kind) >= 0 || is_among(place.kind, named)) {
+	} else if (kind_named(place.kind) >= 0 || word_among(place.kind, named)) {
 		rules_walk(place, value);
 	} else {
 		rules_refuse(&place, place.kind, "is not a kind of rule that paxos-consul knows");
@@ -90,7 +83,7 @@ static void rules_walk(struct place place, json_t *json)
 		} else if (!place.name) {
 			inner.name = word;
 			rules_walk(inner, value);
-		} else if (!is_among(word, fields)) {
+		} else if (!word_among(word, fields)) {
 			rules_refuse(&place, word, "is not a field of a rule");
 		} else if (!strcasecmp(word, "policy") && !json_equal(value, body_field(json, "policy"))) {
 			rules_refuse(&place, word, "is given twice in a rule");

@@ -43,9 +43,7 @@ static bool is_among(const char *name, const char *const *fields)
 	for (; *name && n < sizeof(word) - 1; name++)
 		if (*name != '_')
 			word[n++] = *name;
-	while (*fields && strcasecmp(*fields, word))
-		fields++;
-	return *fields;
+	return word_among(word, fields);
 }
 
 static const char *refusal(const char *name, const char *const *fields)
@@ -161,18 +159,13 @@ const char *status_named(const char *name)
 	return strcmp(name, CRITICAL) ? NULL : CRITICAL;
 }
 
-static bool parse_lone_check(json_t *records, json_t *tokens, json_t *given, struct fault *fault)
+bool define_check(json_t *records, json_t *tokens, json_t *given, struct fault *fault)
 {
 	const struct check_fields check = {
 		.service_id = body_text(given, "ServiceID", fault), .tokens = tokens,
 	};
 
 	return parse_check(records, given, check, fault);
-}
-
-bool define_check(json_t *records, json_t *given, struct fault *fault)
-{
-	return parse_lone_check(records, NULL, given, fault);
 }
 
 bool define_maintenance(json_t *records, const char *service_id, const char *reason,
@@ -261,7 +254,7 @@ static void tag_address(json_t *service, struct fault *fault)
 	json_decref(place);
 }
 
-static bool parse_service(json_t *records, json_t *tokens, json_t *given, struct fault *fault)
+bool define_service(json_t *records, json_t *tokens, json_t *given, struct fault *fault)
 {
 	json_t *service, *agent;
 	const char *id;
@@ -281,11 +274,6 @@ static bool parse_service(json_t *records, json_t *tokens, json_t *given, struct
 		catalog_set(&agent, "Tags", json_incref(json_object_get(service, "Tags")));
 	return add(records, LAYOUT_SERVICE, id, service, agent, fault) &&
 	       parse_checks_of(records, tokens, given, service, fault);
-}
-
-bool define_service(json_t *records, json_t *given, struct fault *fault)
-{
-	return parse_service(records, NULL, given, fault);
 }
 
 /* A new object with the members of all @blocks. NULL: there is something else among them. */
@@ -336,7 +324,7 @@ static bool parse_file_service(json_t *records, json_t *tokens, json_t *given, s
 		error |= json_object_set_new(weights, "Warning", json_integer(1));
 	if (error)
 		return fault_set(fault, 500, "out of memory");
-	return parse_service(records, tokens, given, fault);
+	return define_service(records, tokens, given, fault);
 }
 
 bool define_file(json_t *records, json_t *tokens, json_t *given, struct fault *fault)
@@ -359,7 +347,7 @@ bool define_file(json_t *records, json_t *tokens, json_t *given, struct fault *f
 		if (i < services)
 			parse_file_service(records, tokens, each, &cause);
 		else
-			parse_lone_check(records, tokens, each, &cause);
+			define_check(records, tokens, each, &cause);
 	}
 	json_decref(all);
 	if (cause.code && line)

@@ -52,12 +52,14 @@ static inline char *maintenance_id(char id[KEY_SIZE], const char *service_id)
 /* A static copy of @name; NULL: it is not a status. */
 const char *status_named(const char *name);
 
-typedef bool (*definer)(json_t *records, json_t *given, struct fault *fault);
+typedef bool (*definer)(json_t *records, json_t *tokens, json_t *given, struct fault *fault);
 
-/* Each adds to @records, an object by the keys of the store, or returns false with @fault. */
-bool define_service(json_t *records, json_t *given, struct fault *fault);
-bool define_check(json_t *records, json_t *given, struct fault *fault);
-/* The definitions' tokens become keys of the object @tokens. */
+/*
+ * Each adds to @records, an object by the keys of the store, or returns false with @fault.
+ * A file's tokens become keys of the object @tokens. For a request, that is NULL.
+ */
+bool define_service(json_t *records, json_t *tokens, json_t *given, struct fault *fault);
+bool define_check(json_t *records, json_t *tokens, json_t *given, struct fault *fault);
 bool define_file(json_t *records, json_t *tokens, json_t *given, struct fault *fault);
 /* @service_id: "" for the node. */
 bool define_maintenance(json_t *records, const char *service_id, const char *reason,

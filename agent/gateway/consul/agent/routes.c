@@ -5,43 +5,11 @@
 #include "install.h"
 #include "routes.h"
 
-struct waiting {
-	struct feed_wait wait;
-	struct request *request;
-	void (*serve)(struct request *request);
-};
-
-static void stop_waiting(struct request *request)
-{
-	feed_cancel(request->context);
-}
-
-static void loaded(struct feed_wait *wait)
-{
-	struct waiting *waiting = owner_of(wait, struct waiting, wait);
-
-	waiting->request->ended = NULL;
-	waiting->serve(waiting->request);
-}
-
-/* Like Consul's agent, answer without asking the group, once the mirror has been loaded. */
-static void locally(struct request *request, void (*serve)(struct request *request))
-{
-	struct waiting *waiting = request_take(request, sizeof(*waiting));
-
-	if (!waiting)
-		return;
-	waiting->request = request;
-	waiting->serve = serve;
-	request->context = &waiting->wait;
-	request->ended = stop_waiting;
-	feed_await(&waiting->wait, 1, loaded);
-}
-
+/* Like Consul's agent, answer without asking the group. */
 #define LOCAL(what)						\
 	static void get_##what(struct request *request)		\
 	{							\
-		locally(request, show_##what);			\
+		request_locally(request, show_##what);		\
 	}
 
 LOCAL(members)
@@ -54,7 +22,7 @@ LOCAL(health_by_name)
 static void get_self(struct request *request)
 {
 	if (request_may(request, RESOURCE_AGENT, options.node, LEVEL_READ))
-		locally(request, show_self);
+		request_locally(request, show_self);
 }
 
 /* Both what the request's records replace and what they are must be writable. */
@@ -98,7 +66,7 @@ static void define_with(struct request *request, definer define, struct fault *f
 	json_t *given = request->json;
 
 	request->json = json_object();
-	define(request->json, given, fault);
+	define(request->json, NULL, given, fault);
 	json_decref(given);
 }
 
@@ -189,15 +157,16 @@ static void maintain(struct request *request)
 	const char *enable = request_option(request, "enable");
 	const char *reason = request_option(request, "reason") ?: "";
 	struct fault fault = { 0 };
+	bool on;
 
 	if (!enable)
 		return reply_text(request, 400, "Missing value for enable");
-	if (!strcasecmp(enable, "true") || !strcasecmp(enable, "t") || !strcmp(enable, "1")) {
+	if (!parse_bool(enable, &on))
+		return reply_text(request, 400, "Invalid value for enable: \"%s\"", enable);
+	if (on) {
 		request->json = json_object();
 		if (!define_maintenance(request->json, request->rest, reason, &fault))
 			return reply_fault(request, &fault);
-	} else if (strcasecmp(enable, "false") && strcasecmp(enable, "f") && strcmp(enable, "0")) {
-		return reply_text(request, 400, "Invalid value for enable: \"%s\"", enable);
 	}
 	update_request(request, options.node, plan_maintenance, "");
 }
@@ -246,7 +215,7 @@ static void beat(struct request *request)
 	if (feed_runs())
 		heartbeat(request);
 	else
-		locally(request, heartbeat);
+		request_locally(request, heartbeat);
 }
 
 static void update_check(struct request *request)

@@ -61,12 +61,9 @@ static bool answer_state(struct draft *draft)
 static int only_passing(const struct request *request)
 {
 	const char *value = request_option(request, "passing") ?: "0";
+	bool yes;
 
-	if (!*value || !strcmp(value, "1") || !strcasecmp(value, "t") || !strcasecmp(value, "true"))
-		return 1;
-	if (!strcmp(value, "0") || !strcasecmp(value, "f") || !strcasecmp(value, "false"))
-		return 0;
-	return -EINVAL;
+	return !*value ? 1 : parse_bool(value, &yes) ? yes : -EINVAL;
 }
 
 static json_t *show_health(const struct request *request, const struct record *node,

@@ -56,6 +56,8 @@ bool catalog_is_unset(json_t *value);
 /* show.c. An instance is a service with its node, as /v1/catalog/service shows it. */
 json_t *catalog_show_node(const struct record *node);
 json_t *catalog_show_instance(const struct record *node, const struct record *service);
+/* Adds the indexes of @record to @shown, and returns that or NULL. */
+json_t *catalog_indexed(json_t *shown, const struct record *record);
 /* Both take over @value. If that or memory is missing, the container is freed and set to NULL. */
 void catalog_append(json_t **array, json_t *value);
 void catalog_set(json_t **object, const char *name, json_t *value);

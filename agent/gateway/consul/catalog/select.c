@@ -21,13 +21,7 @@ static bool has_meta(const struct record *record, const char *pair)
 
 static bool has_tag(const struct record *service, const char *wanted)
 {
-	json_t *tags = record_field(service, "Tags"), *tag;
-	size_t i;
-
-	json_array_foreach(tags, i, tag)
-		if (!strcasecmp(json_string_value(tag) ?: "", wanted))
-			return true;
-	return false;
+	return word_listed(wanted, record_field(service, "Tags"));
 }
 
 static bool has_all(const struct request *request, const char *name, const struct record *record,

@@ -33,7 +33,7 @@ static json_t *public_fields(const struct record *record)
 	return shown;
 }
 
-static json_t *with_indexes(json_t *shown, const struct record *record)
+json_t *catalog_indexed(json_t *shown, const struct record *record)
 {
 	catalog_set(&shown, "CreateIndex", json_integer(record->create));
 	catalog_set(&shown, "ModifyIndex", json_integer(history_index(record->mod)));
@@ -73,7 +73,7 @@ json_t *catalog_show_node(const struct record *node)
 	json_t *shown = public_fields(node);
 
 	catalog_set(&shown, "Datacenter", json_string(options.datacenter));
-	return with_indexes(shown, node);
+	return catalog_indexed(shown, node);
 }
 
 json_t *catalog_show_service(const struct record *service)
@@ -85,7 +85,7 @@ json_t *catalog_show_service(const struct record *service)
 		catalog_set(&shown, "Meta", public_meta(service));
 	catalog_set(&shown, "Proxy", no_proxy());
 	catalog_set(&shown, "Connect", json_object());
-	return with_indexes(shown, service);
+	return catalog_indexed(shown, service);
 }
 
 json_t *catalog_show_check(const struct request *request, const struct record *check)
@@ -104,7 +104,7 @@ json_t *catalog_show_check(const struct request *request, const struct record *c
 	}
 	catalog_set(&shown, "ServiceName", json_string(name));
 	catalog_set(&shown, "ServiceTags", json_incref(tags) ?: json_array());
-	return with_indexes(shown, check);
+	return catalog_indexed(shown, check);
 }
 
 json_t *catalog_show_instance(const struct record *node, const struct record *service)
@@ -130,5 +130,5 @@ json_t *catalog_show_instance(const struct record *node, const struct record *se
 			  "ServiceEnableTagOverride", record_field(service, "EnableTagOverride"),
 			  "ServiceProxy", no_proxy(),
 			  "ServiceConnect");
-	return with_indexes(shown, service);
+	return catalog_indexed(shown, service);
 }

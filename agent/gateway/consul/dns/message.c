@@ -4,9 +4,6 @@
 #include "../options.h"
 #include "message.h"
 
-#define POINTER		0xc000
-#define POINTER_REACH	0x4000
-#define RECORD_FIXED	10	/* type, class, TTL and length */
 #define SRV_FIXED	6	/* priority, weight and port */
 #define ALIASES_MOST	16
 

@@ -6,9 +6,6 @@
 #include "packet.h"
 #include "server.h"
 
-#define POINTER		0xc000
-#define POINTER_REACH	0x4000
-#define RECORD_FIXED	10	/* type, class, TTL and length */
 #define LABEL_LETTERS	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
 
 static uint8_t additional[DNS_RESPONSE_MOST];

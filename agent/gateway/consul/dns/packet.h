@@ -10,6 +10,9 @@
 #define DNS_NAME_SIZE	256
 #define PACKET_OPT_SIZE	11
 #define PACKET_DNSSEC_OK 0x8000
+#define POINTER		0xc000
+#define POINTER_REACH	0x4000
+#define RECORD_FIXED	10	/* type, class, TTL and length */
 
 struct question;
 

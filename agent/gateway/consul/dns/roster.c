@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 #include "../catalog.h"
+#include "../dns.h"
 #include "../options.h"
 #include "roster.h"
 
@@ -87,7 +88,7 @@ static void changed(const struct record *was, const struct record *is, uint64_t 
 		forget(is);
 }
 
-void rosters_start(void)
+void dns_start(void)
 {
 	static struct observer observer = { .changed = changed, .loaded = forget_all };
 

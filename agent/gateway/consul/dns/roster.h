@@ -30,7 +30,6 @@ struct roster {
 	size_t n_all, n;
 };
 
-void rosters_start(void);
 /* @service and @tag, which may be "", are in lower case. NULL: out of memory. */
 struct roster *roster_get(const char *service, const char *tag, ldns_rr_type type,
 			  const struct rights *rights);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <netinet/tcp.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "../dns.h"
@@ -9,7 +11,6 @@
 #include "base/say.h"
 #include "forward.h"
 #include "gateway/net/place.h"
-#include "roster.h"
 #include "server.h"
 
 #define BACKLOG		1024
@@ -93,9 +94,4 @@ int dns_listen(char *error, size_t size)
 	for (i = 0; i < options.n_dns_listen && !result; i++)
 		result = open_place(options.dns_listen[i], error, size);
 	return result;
-}
-
-void dns_start(void)
-{
-	rosters_start();
 }

@@ -289,13 +289,13 @@ static bool compile(struct reader *reader, struct filter *test)
 static bool convert(struct reader *reader, struct filter *test)
 {
 	const char *text = test->text;
+	bool valid, yes;
 	char *end;
 
 	if (test->shape == SHAPE_FLAG) {
-		test->number = !strcasecmp(text, "true") || !strcasecmp(text, "t") ||
-			       !strcmp(text, "1");
-		return test->number || !strcasecmp(text, "false") || !strcasecmp(text, "f") ||
-		       !strcmp(text, "0") || fail(reader, "\"%.80s\" is not true or false", text);
+		valid = parse_bool(text, &yes);
+		test->number = yes;
+		return valid || fail(reader, "\"%.80s\" is not true or false", text);
 	}
 	errno = 0;
 	test->number = strtoll(text, &end, 0);
