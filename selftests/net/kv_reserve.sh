@@ -87,7 +87,7 @@ keeps_fill() {
 		flood 1 keep "lease=u64:$2"
 		until_true is 1 pending "$pending"
 	done
-	on 1 nlsend -k keep group=u32:1 timeout=u32:600000 "lease=u64:$2" | grep outcome=2 >&2
+	on 1 nlsend -k -a keep group=u32:1 timeout=u32:600000 "lease=u64:$2" | grep outcome=2 >&2
 }
 
 # While the agent is stopped nothing is chosen, so every request keeps its place.

@@ -25,11 +25,10 @@ keeps_of_many_leases_make_no_entry() {
 	# Host 1 must go on leading without a quorum.
 	cluster up 3 --set Election=no
 	lead 1
-	until_true has_its_limit
+	# Or the agent might set it meanwhile.
+	kv 1 limit 64M
 	[ "$(figure entries on 2 scale leases 1000 0 2)" -eq 0 ]
 }
-# The agent sets it once the store is in use.
-has_its_limit() { kv 1 put first key && on 1 paxosctl log | grep 'kv: limit' >&2; }
 
 a_large_deletion_is_swept_beside_the_log() {
 	on 2 scale fill 0 "$KEYS"
