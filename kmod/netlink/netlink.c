@@ -231,6 +231,16 @@ static int stats_get(struct sk_buff *skb, struct genl_info *info)
 	return genlmsg_reply(answer, info);
 }
 
+/* A command about one group, for its administrator. */
+#define ADMIN_OP(command, attrs, handler) {	\
+	.cmd = command,				\
+	.flags = GENL_UNS_ADMIN_PERM,		\
+	.internal_flags = NEEDS_GROUP,		\
+	.policy = attrs,			\
+	.maxattr = ARRAY_SIZE(attrs) - 1,	\
+	.doit = handler,			\
+}
+
 static const struct genl_ops family_ops[] = {
 	{
 		.cmd = PAXOS_CMD_GROUP_ADD,
@@ -238,21 +248,10 @@ static const struct genl_ops family_ops[] = {
 		.policy = paxos_group_add_policy,
 		.maxattr = PAXOS_A_MAX,
 		.doit = group_add,
-	}, {
-		.cmd = PAXOS_CMD_GROUP_SET,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_group_set_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_group_set,
-	}, {
-		.cmd = PAXOS_CMD_GROUP_DEL,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_GROUP,
-		.doit = group_del,
-	}, {
+	},
+	ADMIN_OP(PAXOS_CMD_GROUP_SET, paxos_group_set_policy, paxos_nl_group_set),
+	ADMIN_OP(PAXOS_CMD_GROUP_DEL, paxos_group_policy, group_del),
+	{
 		.cmd = PAXOS_CMD_GROUP_GET,
 		.internal_flags = NEEDS_GROUP,
 		.policy = paxos_group_policy,
@@ -260,160 +259,42 @@ static const struct genl_ops family_ops[] = {
 		.doit = paxos_nl_group_get,
 		.start = paxos_nl_group_start,
 		.dumpit = paxos_nl_group_dump,
-	}, {
-		.cmd = PAXOS_CMD_PROPOSE,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_propose_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_propose,
-	}, {
-		.cmd = PAXOS_CMD_READ,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_read_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_read,
-	}, {
+	},
+	ADMIN_OP(PAXOS_CMD_PROPOSE, paxos_propose_policy, paxos_nl_propose),
+	ADMIN_OP(PAXOS_CMD_READ, paxos_read_policy, paxos_nl_read),
+	{
 		.cmd = PAXOS_CMD_LOG_GET,
 		.flags = GENL_UNS_ADMIN_PERM,
 		.policy = paxos_log_policy,
 		.maxattr = PAXOS_A_MAX,
 		.start = paxos_nl_log_start,
 		.dumpit = paxos_nl_log_dump,
-	}, {
-		.cmd = PAXOS_CMD_CAMPAIGN,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_GROUP,
-		.doit = netlink_campaign,
-	}, {
+	},
+	ADMIN_OP(PAXOS_CMD_CAMPAIGN, paxos_group_policy, netlink_campaign),
+	{
 		.cmd = PAXOS_CMD_STATS_GET,
 		.internal_flags = TAKES_GROUP,
 		.policy = paxos_group_policy,
 		.maxattr = PAXOS_A_GROUP,
 		.doit = stats_get,
-	}, {
-		.cmd = PAXOS_CMD_ATTACH,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_attach_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_attach,
-	}, {
-		.cmd = PAXOS_CMD_RESTORE,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_restore_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_restore,
-	}, {
-		.cmd = PAXOS_CMD_START,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_start_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_start,
-	}, {
-		.cmd = PAXOS_CMD_PULL,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_pull_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_pull,
-	}, {
-		.cmd = PAXOS_CMD_PEER_SET,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_peer_set_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_peer_set,
-	}, {
-		.cmd = PAXOS_CMD_RESIGN,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_GROUP,
-		.doit = netlink_resign,
-	}, {
-		.cmd = PAXOS_CMD_TRANSFER,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_transfer_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = netlink_transfer,
-	}, {
-		.cmd = PAXOS_CMD_LEARN,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_learn_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_learn,
-	}, {
-		.cmd = PAXOS_CMD_RECONFIGURE,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_reconfigure_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_reconfigure,
-	}, {
-		.cmd = PAXOS_CMD_CHECKPOINT_GET,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_GROUP,
-		.doit = paxos_nl_checkpoint_get,
-	}, {
-		.cmd = PAXOS_CMD_SPACE_SET,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_space_set_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_space_set,
-	}, {
-		.cmd = PAXOS_CMD_CONSUMER_GET,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_group_policy,
-		.maxattr = PAXOS_A_GROUP,
-		.doit = paxos_nl_consumer_get,
-	}, {
-		.cmd = PAXOS_CMD_CONSUMER_FEED,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_feed_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_consumer_feed,
-	}, {
-		.cmd = PAXOS_CMD_SNAPSHOT_BEGIN,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_snapshot_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_snapshot_begin,
-	}, {
-		.cmd = PAXOS_CMD_SNAPSHOT_PULL,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_snapshot_pull_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_snapshot_pull,
-	}, {
-		.cmd = PAXOS_CMD_SNAPSHOT_END,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_snapshot_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_snapshot_end,
-	}, {
-		.cmd = PAXOS_CMD_LINKS_SET,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.internal_flags = NEEDS_GROUP,
-		.policy = paxos_links_set_policy,
-		.maxattr = PAXOS_A_MAX,
-		.doit = paxos_nl_links_set,
 	},
+	ADMIN_OP(PAXOS_CMD_ATTACH, paxos_attach_policy, paxos_nl_attach),
+	ADMIN_OP(PAXOS_CMD_RESTORE, paxos_restore_policy, paxos_nl_restore),
+	ADMIN_OP(PAXOS_CMD_START, paxos_start_policy, paxos_nl_start),
+	ADMIN_OP(PAXOS_CMD_PULL, paxos_pull_policy, paxos_nl_pull),
+	ADMIN_OP(PAXOS_CMD_PEER_SET, paxos_peer_set_policy, paxos_nl_peer_set),
+	ADMIN_OP(PAXOS_CMD_RESIGN, paxos_group_policy, netlink_resign),
+	ADMIN_OP(PAXOS_CMD_TRANSFER, paxos_transfer_policy, netlink_transfer),
+	ADMIN_OP(PAXOS_CMD_LEARN, paxos_learn_policy, paxos_nl_learn),
+	ADMIN_OP(PAXOS_CMD_RECONFIGURE, paxos_reconfigure_policy, paxos_nl_reconfigure),
+	ADMIN_OP(PAXOS_CMD_CHECKPOINT_GET, paxos_group_policy, paxos_nl_checkpoint_get),
+	ADMIN_OP(PAXOS_CMD_SPACE_SET, paxos_space_set_policy, paxos_nl_space_set),
+	ADMIN_OP(PAXOS_CMD_CONSUMER_GET, paxos_group_policy, paxos_nl_consumer_get),
+	ADMIN_OP(PAXOS_CMD_CONSUMER_FEED, paxos_feed_policy, paxos_nl_consumer_feed),
+	ADMIN_OP(PAXOS_CMD_SNAPSHOT_BEGIN, paxos_snapshot_policy, paxos_nl_snapshot_begin),
+	ADMIN_OP(PAXOS_CMD_SNAPSHOT_PULL, paxos_snapshot_pull_policy, paxos_nl_snapshot_pull),
+	ADMIN_OP(PAXOS_CMD_SNAPSHOT_END, paxos_snapshot_policy, paxos_nl_snapshot_end),
+	ADMIN_OP(PAXOS_CMD_LINKS_SET, paxos_links_set_policy, paxos_nl_links_set),
 };
 
 /* In the same order as in notify.c. */

@@ -184,7 +184,7 @@ class Kernel:
         match = re.search(r"struct genl_(?:small_)?ops\s+\w+\[\]\s*=\s*\{(.*?)\n\};",
                           code, re.S)
         self.order = []
-        for body in re.findall(r"\{(.*?)\}", match[1], re.S):
+        for body in re.findall(r"\{(.*?)\}", self.expanded(match[1], code), re.S):
             fields = dict(re.findall(r"\.(\w+)\s*=\s*([^,]+)", body))
             self.operations[fields["cmd"]] = fields
             self.order.append(fields["cmd"])
@@ -196,6 +196,17 @@ class Kernel:
         match = re.search(r"struct genl_family\s+\w+[^=]*=\s*\{(.*?)\n\};", code,
                           re.S)
         self.family = dict(re.findall(r"\.(\w+)\s*=\s*(\w+)", match[1]))
+
+    def expanded(self, table, code):
+        """The table of operations, with its macros written out."""
+        def row(call):
+            names, body = re.search(rf"#define {call[1]}\((.*?)\) (\{{.*?\}})", code,
+                                    re.S).groups()
+            given = dict(zip(names.split(", "), map(str.strip, call[2].split(","))))
+            return re.sub(r"\w+", lambda word: given.get(word[0], word[0]), body)
+
+        table = re.sub(r"(\w+_OP)\((.*?)\)", row, table, flags=re.S)
+        return re.sub(r"ARRAY_SIZE\((\w+)\) - 1", lambda size: self.maxattrs[size[1]], table)
 
     @staticmethod
     def entries(body):
@@ -546,19 +557,19 @@ MUTATIONS = (
      "PAXOS_A_FIRST"),
     (KERNEL, r"(\[PAXOS_A_TIMEOUT\] = )NLA_POLICY_MIN\(NLA_U32, 1\)",
      r"\1{ .type = NLA_U32 }", "PAXOS_A_TIMEOUT"),
-    (KERNEL, r"(\.cmd = PAXOS_CMD_START,\n)\t\t\.flags = [^\n]*\n", r"\1",
+    (KERNEL, r"(\.cmd = command,[^\n]*\n)\t\.flags = [^\n]*\n", r"\1",
      "PAXOS_CMD_START"),
-    (KERNEL, r"(\.cmd = PAXOS_CMD_PROPOSE,\n\t\t\.flags = )GENL_UNS_ADMIN_PERM",
+    (KERNEL, r"(\.cmd = command,[^\n]*\n\t\.flags = )GENL_UNS_ADMIN_PERM",
      r"\1GENL_ADMIN_PERM", "PAXOS_CMD_PROPOSE"),
-    (KERNEL, r"\.policy = paxos_pull_policy", ".policy = paxos_group_policy",
+    (KERNEL, r"(PAXOS_CMD_PULL, )paxos_pull_policy", r"\1paxos_group_policy",
      "PAXOS_CMD_PULL"),
-    (KERNEL, r"(\.cmd = PAXOS_CMD_READ,.*?)\.doit = ", r"\1.dumpit = ",
+    (KERNEL, r"(\.cmd = command,.*?)\.doit = ", r"\1.dumpit = ",
      "PAXOS_CMD_READ"),
     (KERNEL, r"(PAXOS_MCGRP_LOG), \.flags = GENL_MCAST_CAP_NET_ADMIN", r"\1",
      "multicast groups"),
     (KERNEL, r"(\[PAXOS_A_RECORD_SEQ\] = \{ \.type = )NLA_U64", r"\1NLA_U8",
      "PAXOS_A_RECORD_SEQ"),
-    (KERNEL, r"\.cmd = PAXOS_CMD_GROUP_DEL", ".cmd = PAXOS_CMD_CHOSEN",
+    (KERNEL, r"_OP\(PAXOS_CMD_GROUP_DEL", "_OP(PAXOS_CMD_CHOSEN",
      "PAXOS_CMD_GROUP_DEL"),
 )
 

@@ -300,50 +300,33 @@ static int scoped_doit(struct sk_buff *skb, struct genl_info *info)
 	return kv_pass_run(pass, info->user_ptr[0], command_run, &command, info->extack);
 }
 
+/* A command about one store, for its administrator. */
+#define ADMIN_OP(command, attrs, handler) {	\
+	.cmd = command,				\
+	.flags = GENL_UNS_ADMIN_PERM,		\
+	.policy = attrs,			\
+	.maxattr = PAXOS_KV_A_MAX,		\
+	.doit = handler,			\
+}
+
+/* A command about one store, for anybody who gets a pass. */
+#define SCOPED_OP(command, attrs, handler) {	\
+	.cmd = command,				\
+	.internal_flags = SCOPED,		\
+	.policy = attrs,			\
+	.maxattr = PAXOS_KV_A_MAX,		\
+	.doit = handler,			\
+}
+
 static const struct genl_ops family_ops[] = {
+	SCOPED_OP(PAXOS_KV_CMD_TXN, txn_policy, scoped_doit),
+	SCOPED_OP(PAXOS_KV_CMD_GRANT, grant_policy, scoped_doit),
+	SCOPED_OP(PAXOS_KV_CMD_KEEP, lease_policy, scoped_doit),
+	SCOPED_OP(PAXOS_KV_CMD_REVOKE, lease_policy, scoped_doit),
+	SCOPED_OP(PAXOS_KV_CMD_COMPACT, compact_policy, scoped_doit),
+	ADMIN_OP(PAXOS_KV_CMD_LIMIT, limit_policy, kv_nl_numbers),
+	SCOPED_OP(PAXOS_KV_CMD_BARRIER, barrier_policy, scoped_doit),
 	{
-		.cmd = PAXOS_KV_CMD_TXN,
-		.internal_flags = SCOPED,
-		.policy = txn_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = scoped_doit,
-	}, {
-		.cmd = PAXOS_KV_CMD_GRANT,
-		.internal_flags = SCOPED,
-		.policy = grant_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = scoped_doit,
-	}, {
-		.cmd = PAXOS_KV_CMD_KEEP,
-		.internal_flags = SCOPED,
-		.policy = lease_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = scoped_doit,
-	}, {
-		.cmd = PAXOS_KV_CMD_REVOKE,
-		.internal_flags = SCOPED,
-		.policy = lease_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = scoped_doit,
-	}, {
-		.cmd = PAXOS_KV_CMD_COMPACT,
-		.internal_flags = SCOPED,
-		.policy = compact_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = scoped_doit,
-	}, {
-		.cmd = PAXOS_KV_CMD_LIMIT,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.policy = limit_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_numbers,
-	}, {
-		.cmd = PAXOS_KV_CMD_BARRIER,
-		.internal_flags = SCOPED,
-		.policy = barrier_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = scoped_doit,
-	}, {
 		.cmd = PAXOS_KV_CMD_GET,
 		.internal_flags = SCOPED,
 		.policy = get_policy,
@@ -352,19 +335,10 @@ static const struct genl_ops family_ops[] = {
 		.start = kv_nl_gets_start,
 		.dumpit = kv_nl_gets,
 		.done = kv_nl_gets_done,
-	}, {
-		.cmd = PAXOS_KV_CMD_WATCH,
-		.internal_flags = SCOPED,
-		.policy = watch_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = scoped_doit,
-	}, {
-		.cmd = PAXOS_KV_CMD_INFO,
-		.internal_flags = SCOPED,
-		.policy = group_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = scoped_doit,
-	}, {
+	},
+	SCOPED_OP(PAXOS_KV_CMD_WATCH, watch_policy, scoped_doit),
+	SCOPED_OP(PAXOS_KV_CMD_INFO, group_policy, scoped_doit),
+	{
 		.cmd = PAXOS_KV_CMD_LEASES,
 		.internal_flags = SCOPED,
 		.policy = leases_policy,
@@ -373,44 +347,21 @@ static const struct genl_ops family_ops[] = {
 		.start = kv_nl_leases_start,
 		.dumpit = kv_nl_leases,
 		.done = kv_nl_leases_done,
-	}, {
-		.cmd = PAXOS_KV_CMD_HISTORY,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.policy = history_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_history,
-	}, {
-		.cmd = PAXOS_KV_CMD_FENCE_KEEP,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.policy = fence_keep_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_fence_keep,
-	}, {
-		.cmd = PAXOS_KV_CMD_FENCE_ARM,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.policy = fence_arm_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_fence_arm,
-	}, {
+	},
+	ADMIN_OP(PAXOS_KV_CMD_HISTORY, history_policy, kv_nl_history),
+	ADMIN_OP(PAXOS_KV_CMD_FENCE_KEEP, fence_keep_policy, kv_nl_fence_keep),
+	ADMIN_OP(PAXOS_KV_CMD_FENCE_ARM, fence_arm_policy, kv_nl_fence_arm),
+	{
 		.cmd = PAXOS_KV_CMD_FENCE_WATCHDOG,
 		.internal_flags = NO_STORE,
 		.flags = GENL_UNS_ADMIN_PERM,
 		.policy = fence_watchdog_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_fence_watchdog,
-	}, {
-		.cmd = PAXOS_KV_CMD_FENCE_GET,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.policy = group_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_fence_get,
-	}, {
-		.cmd = PAXOS_KV_CMD_VALUE,
-		.internal_flags = SCOPED,
-		.policy = value_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = scoped_doit,
-	}, {
+	},
+	ADMIN_OP(PAXOS_KV_CMD_FENCE_GET, group_policy, kv_nl_fence_get),
+	SCOPED_OP(PAXOS_KV_CMD_VALUE, value_policy, scoped_doit),
+	{
 		.cmd = PAXOS_KV_CMD_NARROW,
 		.internal_flags = SCOPED | NO_STORE,
 		.policy = narrow_policy,
@@ -429,19 +380,10 @@ static const struct genl_ops family_ops[] = {
 		.policy = group_policy,
 		.maxattr = PAXOS_KV_A_MAX,
 		.dumpit = kv_nl_access_get,
-	}, {
-		.cmd = PAXOS_KV_CMD_USAGE,
-		.flags = GENL_UNS_ADMIN_PERM,
-		.policy = group_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_usage,
-	}, {
-		.cmd = PAXOS_KV_CMD_QUOTA,
-		.internal_flags = SCOPED,
-		.policy = quota_policy,
-		.maxattr = PAXOS_KV_A_MAX,
-		.doit = kv_nl_quota,
-	}, {
+	},
+	ADMIN_OP(PAXOS_KV_CMD_USAGE, group_policy, kv_nl_usage),
+	SCOPED_OP(PAXOS_KV_CMD_QUOTA, quota_policy, kv_nl_quota),
+	{
 		.cmd = PAXOS_KV_CMD_LEND,
 		.internal_flags = SCOPED | NO_STORE,
 		.policy = group_policy,
