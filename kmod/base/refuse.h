@@ -5,6 +5,17 @@
 #include <net/genetlink.h>
 #include <uapi/linux/paxos.h>
 
+/* These evaluate to @error, and say why: in general, or about the attribute @attr. */
+#define PAXOS_REFUSE(extack, error, sentence) ({			\
+	NL_SET_ERR_MSG(extack, sentence);				\
+	error;								\
+})
+
+#define PAXOS_REFUSE_ATTR(extack, attr, error, sentence) ({		\
+	NL_SET_ERR_MSG_ATTR(extack, attr, sentence);			\
+	error;								\
+})
+
 /* Is @attr missing? If so, the message says that @what, a string, is needed. */
 #define PAXOS_LACKS(info, attr, what) ({				\
 	bool __lacks = GENL_REQ_ATTR_CHECK(info, attr);			\
@@ -16,8 +27,12 @@
 
 static inline int paxos_no_memory(struct genl_info *info)
 {
-	GENL_SET_ERR_MSG(info, "no memory");
-	return -ENOMEM;
+	return PAXOS_REFUSE(info->extack, -ENOMEM, "no memory");
+}
+
+static inline int paxos_being_deleted(struct genl_info *info)
+{
+	return PAXOS_REFUSE(info->extack, -ESHUTDOWN, "the group is being deleted");
 }
 
 #endif

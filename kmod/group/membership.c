@@ -103,8 +103,7 @@ int paxos_change_parse(struct genl_info *info, struct paxos_change *change)
 	if (info->attrs[PAXOS_A_LEVEL]) {
 		if (!attr)
 			return 0;
-		GENL_SET_ERR_MSG(info, "change either a member or the level");
-		return -EINVAL;
+		return PAXOS_REFUSE(info->extack, -EINVAL, "change either a member or the level");
 	}
 	if (PAXOS_LACKS(info, PAXOS_A_MEMBER, "a member or a level"))
 		return -EINVAL;
@@ -112,11 +111,9 @@ int paxos_change_parse(struct genl_info *info, struct paxos_change *change)
 			       paxos_member_change_policy, info->extack);
 	if (err)
 		return err;
-	if (!part[PAXOS_A_MEMBER_ID] || !part[PAXOS_A_MEMBER_ROLE]) {
-		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "a change needs an id and a role");
-		return -EINVAL;
-	}
+	if (!part[PAXOS_A_MEMBER_ID] || !part[PAXOS_A_MEMBER_ROLE])
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+					 "a change needs an id and a role");
 	change->role = nla_get_u8(part[PAXOS_A_MEMBER_ROLE]);
 	change->wanted.id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);
 	change->renews = part[PAXOS_A_MEMBER_RENEW] && nla_get_u8(part[PAXOS_A_MEMBER_RENEW]);

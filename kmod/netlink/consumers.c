@@ -34,11 +34,9 @@ static int find_open(struct paxos_group *group, struct genl_info *info,
 	if (err)
 		return err;
 	*consumer = paxos_consumer_find(group, info);
-	if (!*consumer || (*consumer)->off) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
-				    "that consumer no longer exists");
-		return -ENOENT;
-	}
+	if (!*consumer || (*consumer)->off)
+		return PAXOS_REFUSE_ATTR(info->extack, info->attrs[PAXOS_A_WHICH], -ENOENT,
+					 "that consumer no longer exists");
 	return 0;
 }
 
@@ -50,11 +48,9 @@ static int find_hungry(struct paxos_group *group, struct genl_info *info,
 
 	if (err)
 		return err;
-	if (!(*consumer)->feeding.wants) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
-				    "that consumer is already up to date");
-		return -EALREADY;
-	}
+	if (!(*consumer)->feeding.wants)
+		return PAXOS_REFUSE_ATTR(info->extack, info->attrs[PAXOS_A_WHICH], -EALREADY,
+					 "that consumer is already up to date");
 	return 0;
 }
 
@@ -82,32 +78,23 @@ static int check_base(struct paxos_consumer *consumer, u64 base, bool loads,
 		/* Whoever brought that section has given it up. */
 		if (!consumer->feeding.in.ended)
 			paxos_stream_fail(&consumer->feeding.in, -ECANCELED);
-		GENL_SET_ERR_MSG(info, "an earlier load has not ended yet");
-		return -EBUSY;
+		return PAXOS_REFUSE(info->extack, -EBUSY, "an earlier load has not ended yet");
 	}
-	if (loads && !consumer->ops->snapshot_load) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_WHICH],
-				    "that consumer cannot load snapshots");
-		return -EOPNOTSUPP;
-	}
-	if (base > consumer->group->core.commit) {
-		NL_SET_ERR_MSG_ATTR(info->extack, slot,
-				    "that slot is not known to be chosen here");
-		return -ERANGE;
-	}
-	if (feed_differs(consumer->group, base, info->attrs[PAXOS_A_VALUE])) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_VALUE],
-				    "that checkpoint belongs to another log");
-		return -EBADMSG;
-	}
+	if (loads && !consumer->ops->snapshot_load)
+		return PAXOS_REFUSE_ATTR(info->extack, info->attrs[PAXOS_A_WHICH], -EOPNOTSUPP,
+					 "that consumer cannot load snapshots");
+	if (base > consumer->group->core.commit)
+		return PAXOS_REFUSE_ATTR(info->extack, slot, -ERANGE,
+					 "that slot is not known to be chosen here");
+	if (feed_differs(consumer->group, base, info->attrs[PAXOS_A_VALUE]))
+		return PAXOS_REFUSE_ATTR(info->extack, info->attrs[PAXOS_A_VALUE], -EBADMSG,
+					 "that checkpoint belongs to another log");
 	/* It must not see a slot twice, nor miss one. */
 	if (loads ? base + 1 < *consumer->next :
 		    consumer->feeding.broken || base + 1 > *consumer->next ||
-		    consumer->digests.differs == PAXOS_NL_DIFFERS_RELOADS) {
-		NL_SET_ERR_MSG_ATTR(info->extack, slot,
-				    "that consumer is at another slot");
-		return -ERANGE;
-	}
+		    consumer->digests.differs == PAXOS_NL_DIFFERS_RELOADS)
+		return PAXOS_REFUSE_ATTR(info->extack, slot, -ERANGE,
+					 "that consumer is at another slot");
 	return 0;
 }
 
@@ -214,11 +201,9 @@ static int parse_values(struct genl_info *info, struct list_head *values,
 			return err;
 		if (record.type != PAXOS_RECORD_ACCEPT || !record.slot ||
 		    !paxos_item_valid(&record.item) ||
-		    (*first && record.slot != *next)) {
-			NL_SET_ERR_MSG_ATTR(info->extack, attr,
-					    "this is not a value, or not the next one");
-			return -EINVAL;
-		}
+		    (*first && record.slot != *next))
+			return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+						 "this is not a value, or not the next one");
 		if (!*first)
 			*first = record.slot;
 		*next = record.slot + 1;
@@ -465,20 +450,14 @@ static int views_begin(struct paxos_group *group, struct genl_info *info)
 	struct paxos_core *core = &group->core;
 	struct paxos_consumer *consumer;
 
-	if (core->state != PAXOS_RUNNING || !core->commit) {
-		GENL_SET_ERR_MSG(info,
-				 "the group is not started, or has chosen nothing");
-		return -EUNATCH;
-	}
-	if (group->divergence.halted) {
-		GENL_SET_ERR_MSG(info,
-				 "this member's log differs from the others'");
-		return -EBADMSG;
-	}
-	if (group->consumer.snapshot.slot) {
-		GENL_SET_ERR_MSG(info, "another snapshot is being taken");
-		return -EBUSY;
-	}
+	if (core->state != PAXOS_RUNNING || !core->commit)
+		return PAXOS_REFUSE(info->extack, -EUNATCH,
+				    "the group is not started, or has chosen nothing");
+	if (group->divergence.halted)
+		return PAXOS_REFUSE(info->extack, -EBADMSG,
+				    "this member's log differs from the others'");
+	if (group->consumer.snapshot.slot)
+		return PAXOS_REFUSE(info->extack, -EBUSY, "another snapshot is being taken");
 	list_for_each_entry(consumer, &group->consumer.consumers, node) {
 		if (consumer->off || !consumer->ops->snapshot_begin)
 			continue;
@@ -577,10 +556,8 @@ static int snapshot_pull(struct paxos_group *group, struct genl_info *info,
 	struct paxos_snapshot *out;
 
 	if (!consumer || !group->consumer.snapshot.slot ||
-	    consumer->saving.state == PAXOS_SAVING_NONE) {
-		GENL_SET_ERR_MSG(info, "that snapshot has ended");
-		return -ESRCH;
-	}
+	    consumer->saving.state == PAXOS_SAVING_NONE)
+		return PAXOS_REFUSE(info->extack, -ESRCH, "that snapshot has ended");
 	group->consumer.snapshot.heard = paxos_now();
 	out = &consumer->saving.out;
 	if (consumer->saving.state == PAXOS_SAVING_PINNED)
@@ -602,8 +579,7 @@ static int snapshot_pull(struct paxos_group *group, struct genl_info *info,
 	}
 	if (consumer->saving.state == PAXOS_SAVING_SAVED)
 		return 0;
-	GENL_SET_ERR_MSG(info, "there is no more data yet");
-	return -EAGAIN;
+	return PAXOS_REFUSE(info->extack, -EAGAIN, "there is no more data yet");
 }
 
 int paxos_nl_snapshot_pull(struct sk_buff *skb, struct genl_info *info)

@@ -3,6 +3,7 @@
 #include <net/sock.h>
 #include "base/draft.h"
 #include "base/narrowed.h"
+#include "base/refuse.h"
 #include "group/group.h"
 
 /* Chosen slots: LOG_GET, and the multicast group "log". */
@@ -142,10 +143,8 @@ static int log_dump_page(struct sk_buff *skb, struct netlink_callback *cb)
 
 	if (paxos_refuse_narrowed(cb->skb, cb->extack))
 		return -EPERM;
-	if (!attr) {
-		NL_SET_ERR_MSG(cb->extack, "a group must be named");
-		return -EINVAL;
-	}
+	if (!attr)
+		return PAXOS_REFUSE(cb->extack, -EINVAL, "a group must be named");
 	group = paxos_group_get(sock_net(skb->sk), nla_get_u32(attr));
 	if (!group) {
 		NL_SET_BAD_ATTR(cb->extack, attr);

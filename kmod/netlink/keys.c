@@ -6,11 +6,6 @@
 
 /* The keys of GROUP_ADD and GROUP_SET, and whether the group encrypts. */
 
-#define REFUSE(info, attr, error, sentence) ({			\
-	NL_SET_ERR_MSG_ATTR((info)->extack, attr, sentence);	\
-	error;							\
-})
-
 static int keys_check(struct genl_info *info)
 {
 	struct nlattr **attrs = info->attrs;
@@ -18,19 +13,21 @@ static int keys_check(struct genl_info *info)
 	const bool encrypts = mode && nla_get_u8(mode) != PAXOS_NL_ENCRYPTION_NO;
 
 	if (attrs[PAXOS_A_OTHER_KEY] && !attrs[PAXOS_A_KEY])
-		return REFUSE(info, attrs[PAXOS_A_OTHER_KEY], -EINVAL, "OtherKey requires Key");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_OTHER_KEY], -EINVAL,
+					 "OtherKey requires Key");
 	if ((mode || cipher) && !attrs[PAXOS_A_KEY])
-		return REFUSE(info, mode ?: cipher, -EINVAL,
-			      "encryption can only be set together with the key");
+		return PAXOS_REFUSE_ATTR(info->extack, mode ?: cipher, -EINVAL,
+					 "encryption can only be set together with the key");
 	if (attrs[PAXOS_A_OTHER_CIPHER_KEY] && !(cipher && attrs[PAXOS_A_OTHER_KEY]))
-		return REFUSE(info, attrs[PAXOS_A_OTHER_CIPHER_KEY], -EINVAL,
-			      "a second cipher key requires the first, and OtherKey");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_OTHER_CIPHER_KEY], -EINVAL,
+					 "a second cipher key requires the first, and OtherKey");
 	if ((encrypts || cipher) && !PAXOS_CAN_ENCRYPT)
-		return REFUSE(info, cipher ?: mode, -EOPNOTSUPP,
-			      "this kernel lacks CONFIG_CRYPTO_LIB_CHACHA20POLY1305");
+		return PAXOS_REFUSE_ATTR(info->extack, cipher ?: mode, -EOPNOTSUPP,
+					 "this kernel lacks CONFIG_CRYPTO_LIB_CHACHA20POLY1305");
 	/* Hosts that boot from one image must not draw the same nonces. */
 	if (encrypts && wait_for_random_bytes())
-		return REFUSE(info, mode, -EINTR, "the random number generator is not ready yet");
+		return PAXOS_REFUSE_ATTR(info->extack, mode, -EINTR,
+					 "the random number generator is not ready yet");
 	return 0;
 }
 
@@ -78,9 +75,10 @@ int paxos_keys_mode(struct genl_info *info, struct paxos_key *key, const struct 
 	if (key->cipher || !key->encryption)
 		return 0;
 	if (mode)
-		return REFUSE(info, mode, -ENOKEY, "encryption requires a cipher key");
-	return REFUSE(info, info->attrs[PAXOS_A_KEY], -ENOKEY,
-		      "the group encrypts, which this program does not support: use a newer one");
+		return PAXOS_REFUSE_ATTR(info->extack, mode, -ENOKEY,
+					 "encryption requires a cipher key");
+	return PAXOS_REFUSE_ATTR(info->extack, info->attrs[PAXOS_A_KEY], -ENOKEY,
+				 "the group encrypts, which this program does not support: use a newer one");
 }
 
 /* Exchange the group's key and its other key for @keys. */

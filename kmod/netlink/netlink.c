@@ -35,10 +35,8 @@ static int find_group(paxos_genl_ops *ops, struct sk_buff *skb,
 		return 0;
 	if (!attr && ops->internal_flags & TAKES_GROUP)
 		return 0;
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_A_GROUP)) {
-		GENL_SET_ERR_MSG(info, "a group must be named");
-		return -EINVAL;
-	}
+	if (GENL_REQ_ATTR_CHECK(info, PAXOS_A_GROUP))
+		return PAXOS_REFUSE(info->extack, -EINVAL, "a group must be named");
 	info->user_ptr[0] = paxos_group_get(genl_info_net(info),
 					    nla_get_u32(attr));
 	if (!info->user_ptr[0]) {
@@ -69,11 +67,9 @@ static int group_add(struct sk_buff *skb, struct genl_info *info)
 	struct paxos_group_config *config;
 	int err;
 
-	if (!READ_ONCE(userns_groups) && net->user_ns != &init_user_ns) {
-		GENL_SET_ERR_MSG(info,
-				 "groups in user namespaces are disabled. To allow them, the host's root runs: echo Y >/sys/module/paxos/parameters/userns_groups");
-		return -EPERM;
-	}
+	if (!READ_ONCE(userns_groups) && net->user_ns != &init_user_ns)
+		return PAXOS_REFUSE(info->extack, -EPERM,
+				    "groups in user namespaces are disabled. To allow them, the host's root runs: echo Y >/sys/module/paxos/parameters/userns_groups");
 	config = kzalloc(sizeof(*config), GFP_KERNEL);
 	if (!config)
 		return paxos_no_memory(info);

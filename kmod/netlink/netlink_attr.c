@@ -9,17 +9,10 @@
 
 /* Parses and checks the attributes of GROUP_ADD, GROUP_SET and PEER_SET. */
 
-/* Refuse @attr with a message. */
-#define REFUSE(info, attr, error, sentence) ({			\
-	NL_SET_ERR_MSG_ATTR((info)->extack, attr, sentence);	\
-	error;							\
-})
-
 static int refuse_twice(struct netlink_ext_ack *extack,
 			const struct nlattr *attr)
 {
-	NL_SET_ERR_MSG_ATTR(extack, attr, "this attribute is given twice");
-	return -EINVAL;
+	return PAXOS_REFUSE_ATTR(extack, attr, -EINVAL, "this attribute is given twice");
 }
 
 /*
@@ -69,30 +62,30 @@ static int parse_address(struct genl_info *info, struct nlattr *address,
 		if (ipv4_is_zeronet(endpoint->address.v4) ||
 		    ipv4_is_multicast(endpoint->address.v4) ||
 		    ipv4_is_lbcast(endpoint->address.v4))
-			return REFUSE(info, address, -EINVAL,
-				      "not the address of a host");
+			return PAXOS_REFUSE_ATTR(info->extack, address, -EINVAL,
+						 "not the address of a host");
 		return 0;
 	}
 	if (nla_len(address) != sizeof(endpoint->address.v6))
-		return REFUSE(info, address, -EINVAL,
-			      "an address has 4 or 16 bytes");
+		return PAXOS_REFUSE_ATTR(info->extack, address, -EINVAL,
+					 "an address has 4 or 16 bytes");
 	if (!IS_ENABLED(CONFIG_IPV6))
-		return REFUSE(info, address, -EAFNOSUPPORT,
-			      "this kernel has no IPv6");
+		return PAXOS_REFUSE_ATTR(info->extack, address, -EAFNOSUPPORT,
+					 "this kernel has no IPv6");
 	endpoint->family = AF_INET6;
 	endpoint->address.v6 = nla_get_in6_addr(address);
 	type = ipv6_addr_type(&endpoint->address.v6);
 	if (type == IPV6_ADDR_ANY || type & IPV6_ADDR_MULTICAST)
-		return REFUSE(info, address, -EINVAL,
-			      "not the address of a host");
+		return PAXOS_REFUSE_ATTR(info->extack, address, -EINVAL,
+					 "not the address of a host");
 	if (type & IPV6_ADDR_MAPPED)
-		return REFUSE(info, address, -EINVAL,
-			      "give an IPv4 address as 4 bytes");
+		return PAXOS_REFUSE_ATTR(info->extack, address, -EINVAL,
+					 "give an IPv4 address as 4 bytes");
 	if (!(type & IPV6_ADDR_LINKLOCAL))
 		return 0;
 	if (!scope || scope > INT_MAX)
-		return REFUSE(info, address, -EINVAL,
-			      "a link-local address needs its interface");
+		return PAXOS_REFUSE_ATTR(info->extack, address, -EINVAL,
+					 "a link-local address needs its interface");
 	endpoint->scope = scope;
 	return 0;
 }
@@ -106,11 +99,11 @@ int paxos_attr_endpoint(struct genl_info *info, struct nlattr *attr,
 
 	if (!part[PAXOS_A_MEMBER_ID] || !part[PAXOS_A_MEMBER_ADDRESS] ||
 	    !part[PAXOS_A_MEMBER_PORT])
-		return REFUSE(info, attr, -EINVAL,
-			      "a member needs an id, an address and a port");
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+					 "a member needs an id, an address and a port");
 	if (!nla_get_be16(part[PAXOS_A_MEMBER_PORT]))
-		return REFUSE(info, part[PAXOS_A_MEMBER_PORT], -EINVAL,
-			      "port 0 cannot be reached");
+		return PAXOS_REFUSE_ATTR(info->extack, part[PAXOS_A_MEMBER_PORT], -EINVAL,
+					 "port 0 cannot be reached");
 	endpoint = paxos_endpoint_new();
 	if (!endpoint)
 		return paxos_no_memory(info);
@@ -146,11 +139,11 @@ static int check_beside(struct genl_info *info, struct nlattr *attr,
 	if (!other)
 		return 0;
 	if (endpoint->family != other->family)
-		return REFUSE(info, attr, -EAFNOSUPPORT,
-			      "IPv4 and IPv6 do not mix in one group");
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EAFNOSUPPORT,
+					 "IPv4 and IPv6 do not mix in one group");
 	if (paxos_endpoint_same(endpoint, other))
-		return REFUSE(info, attr, -EINVAL,
-			      "two members have the same address and port");
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+					 "two members have the same address and port");
 	return 0;
 }
 
@@ -175,11 +168,11 @@ static int parse_members(struct genl_info *info,
 		if (part[PAXOS_A_MEMBER_ROLE] &&
 		    nla_get_u8(part[PAXOS_A_MEMBER_ROLE]) ==
 		    PAXOS_NL_ROLE_NONE)
-			err = REFUSE(info, attr, -EINVAL,
-				     "a member must be a voter or a learner");
+			err = PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+						"a member must be a voter or a learner");
 		if (config->endpoints[id])
-			err = REFUSE(info, attr, -EINVAL,
-				     "two members have the same id");
+			err = PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+						"two members have the same id");
 		for (i = 1; i <= PAXOS_MEMBERS_MAX && !err; i++)
 			err = check_beside(info, attr, endpoint,
 					   config->endpoints[i]);
@@ -222,14 +215,14 @@ static int parse_settings(struct genl_info *info,
 	settings->bytes = u32_or(attrs[PAXOS_A_BYTES], PAXOS_BYTES_DEFAULT);
 
 	if (!is_power_of_2(settings->window))
-		return REFUSE(info, attrs[PAXOS_A_WINDOW], -EINVAL,
-			      "the window must be a power of two");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_WINDOW], -EINVAL,
+					 "the window must be a power of two");
 	if (!is_power_of_2(settings->log_size))
-		return REFUSE(info, attrs[PAXOS_A_LOG_SIZE], -EINVAL,
-			      "the log's size must be a power of two");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_LOG_SIZE], -EINVAL,
+					 "the log's size must be a power of two");
 	if (settings->log_size < 2 * settings->window)
-		return REFUSE(info, attrs[PAXOS_A_LOG_SIZE], -EINVAL,
-			      "the log must hold at least two windows");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_LOG_SIZE], -EINVAL,
+					 "the log must hold at least two windows");
 	return 0;
 }
 
@@ -250,11 +243,9 @@ int paxos_attr_config(struct genl_info *info,
 	    GENL_REQ_ATTR_CHECK(info, PAXOS_A_CLUSTER) ||
 	    GENL_REQ_ATTR_CHECK(info, PAXOS_A_KEY) ||
 	    GENL_REQ_ATTR_CHECK(info, PAXOS_A_SELF) ||
-	    GENL_REQ_ATTR_CHECK(info, PAXOS_A_MEMBER)) {
-		GENL_SET_ERR_MSG(info,
-				 "a group needs an id, cluster, key, self and members");
-		return -EINVAL;
-	}
+	    GENL_REQ_ATTR_CHECK(info, PAXOS_A_MEMBER))
+		return PAXOS_REFUSE(info->extack, -EINVAL,
+				    "a group needs an id, cluster, key, self and members");
 	config->id = nla_get_u32(attrs[PAXOS_A_GROUP]);
 	config->roaming = u8_or(attrs[PAXOS_A_ROAMING],
 				PAXOS_NL_ROAMING_INTERFACE);
@@ -267,14 +258,14 @@ int paxos_attr_config(struct genl_info *info,
 	config->settings.generation = u32_or(attrs[PAXOS_A_GENERATION], 0);
 	if (config->settings.generation >
 	    (u32_or(attrs[PAXOS_A_EPOCH], 1) ? 0 : PAXOS_GENERATION_MAX))
-		return REFUSE(info, attrs[PAXOS_A_GENERATION], -EINVAL,
-			      "a generation needs epoch 0, and has at most 24 bits");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_GENERATION], -EINVAL,
+					 "a generation needs epoch 0, and has at most 24 bits");
 	err = parse_members(info, config, &voters, &learners);
 	if (err)
 		return err;
 	if (!config->endpoints[config->settings.self])
-		return REFUSE(info, attrs[PAXOS_A_SELF], -EINVAL,
-			      "this host is not one of the members");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_SELF], -EINVAL,
+					 "this host is not one of the members");
 	err = paxos_keys_parse(info, config->cluster, &config->key, NULL) ?:
 	      paxos_keys_mode(info, config->key, NULL);
 	if (err)
@@ -284,19 +275,19 @@ int paxos_attr_config(struct genl_info *info,
 		return 0;
 	}
 	if (!voters)
-		return REFUSE(info, attrs[PAXOS_A_MEMBER], -EINVAL,
-			      "a group needs a voter");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_MEMBER], -EINVAL,
+					 "a group needs a voter");
 	if (u32_or(attrs[PAXOS_A_EPOCH], 1) > PAXOS_EPOCH_MAX)
-		return REFUSE(info, attrs[PAXOS_A_EPOCH], -EINVAL,
-			      "the epoch is too high: no configuration could follow it");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_EPOCH], -EINVAL,
+					 "the epoch is too high: no configuration could follow it");
 	majority = hweight64(voters) / 2 + 1;
 	err = paxos_config_init(&config->config,
 				u32_or(attrs[PAXOS_A_EPOCH], 1), voters,
 				learners, u8_or(attrs[PAXOS_A_Q1], majority),
 				u8_or(attrs[PAXOS_A_Q2], majority));
 	if (err)
-		return REFUSE(info, attrs[PAXOS_A_Q1] ?: attrs[PAXOS_A_Q2], err,
-			      "q1 and q2 must not exceed the number of voters, but their sum must");
+		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_Q1] ?: attrs[PAXOS_A_Q2], err,
+					 "q1 and q2 must not exceed the number of voters, but their sum must");
 	return 0;
 }
 
@@ -336,11 +327,11 @@ static int parse_moves(struct genl_info *info, struct paxos_group *group,
 		paxos_endpoint_free(moved[id]);
 		moved[id] = endpoint;
 		if (id == group->core.settings.self)
-			return REFUSE(info, attr, -EINVAL,
-				      "this member's own address cannot be changed");
+			return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+						 "this member's own address cannot be changed");
 		if (!(members & paxos_member_bit(id)))
-			return REFUSE(info, attr, -ENOENT,
-				      "no member with this id");
+			return PAXOS_REFUSE_ATTR(info->extack, attr, -ENOENT,
+						 "no member with this id");
 	}
 	members |= paxos_member_bit(group->core.settings.self);
 	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
@@ -410,8 +401,7 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 		goto out;
 	mutex_lock(&groups->mutex);
 	if (group->dead) {
-		GENL_SET_ERR_MSG(info, "the group is being deleted");
-		err = -ESHUTDOWN;
+		err = paxos_being_deleted(info);
 	} else {
 		noio = memalloc_noio_save();
 		err = paxos_keys_mode(info, keys[0], rcu_dereference_raw(group->transport.key)) ?:
@@ -453,7 +443,7 @@ static int peer_set(struct paxos_group *group, struct genl_info *info,
 	if (err)
 		return err;
 	if (!part[PAXOS_A_MEMBER_ID])
-		return REFUSE(info, attr, -EINVAL, "a member needs an id");
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL, "a member needs an id");
 	id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);
 	if (part[PAXOS_A_MEMBER_ADDRESS]) {
 		err = paxos_attr_endpoint(info, attr, part, &told);
@@ -465,7 +455,7 @@ static int peer_set(struct paxos_group *group, struct genl_info *info,
 	if (!paxos_config_has(&group->core.config, id)) {
 		paxos_group_unlock(group);
 		paxos_endpoint_free(told);
-		return REFUSE(info, attr, -ENOENT, "no member with this id");
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -ENOENT, "no member with this id");
 	}
 	if (told)
 		paxos_roam_note(group, id, PAXOS_TOLD,
@@ -545,23 +535,24 @@ static int links_parse(struct genl_info *info, struct paxos_group *group,
 	id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);
 	if (seconds[id]) {
 		paxos_endpoint_free(second);
-		return REFUSE(info, attr, -EINVAL, "two members have the same id");
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+					 "two members have the same id");
 	}
 	seconds[id] = second;
 	second->barred = true;
 	if (second->family != group->transport.first.family)
-		return REFUSE(info, attr, -EAFNOSUPPORT,
-			      "IPv4 and IPv6 do not mix in one group");
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EAFNOSUPPORT,
+					 "IPv4 and IPv6 do not mix in one group");
 	if (second->scope)
-		return REFUSE(info, attr, -EINVAL,
-			      "a second address cannot be link-local");
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+					 "a second address cannot be link-local");
 	if (paxos_links_same(second, rcu_dereference_raw(group->transport.endpoints[id])))
-		return REFUSE(info, attr, -EINVAL,
-			      "that is the member's first address");
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+					 "that is the member's first address");
 	for (other = 1; other <= PAXOS_MEMBERS_MAX; other++)
 		if (other != id && paxos_links_same(second, seconds[other]))
-			return REFUSE(info, attr, -EINVAL,
-				      "two members have the same address and port");
+			return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+						 "two members have the same address and port");
 	return 0;
 }
 
@@ -571,10 +562,8 @@ static int links_set(struct genl_info *info, struct paxos_group *group,
 	struct nlattr *attr;
 	int rest, err;
 
-	if (group->dead) {
-		GENL_SET_ERR_MSG(info, "the group is being deleted");
-		return -ESHUTDOWN;
-	}
+	if (group->dead)
+		return paxos_being_deleted(info);
 	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
 		if (nla_type(attr) != PAXOS_A_MEMBER)
 			continue;

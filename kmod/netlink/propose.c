@@ -194,11 +194,9 @@ static int propose_noop(struct paxos_group *group, struct genl_info *info)
 	u32 timeout;
 	int err;
 
-	if (info->attrs[PAXOS_A_VALUE]) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_VALUE],
-				    "a no-op cannot have a value");
-		return -EINVAL;
-	}
+	if (info->attrs[PAXOS_A_VALUE])
+		return PAXOS_REFUSE_ATTR(info->extack, info->attrs[PAXOS_A_VALUE], -EINVAL,
+					 "a no-op cannot have a value");
 	waiting = netlink_request(info, PAXOS_CMD_PROPOSE);
 	if (!waiting)
 		return -ENOMEM;
@@ -235,11 +233,9 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 		return -EINVAL;
 	if (kind && nla_get_u8(kind) == PAXOS_NL_KIND_NOOP)
 		return propose_noop(group, info);
-	if (kind && nla_get_u8(kind) == PAXOS_NL_KIND_CONFIG) {
-		NL_SET_ERR_MSG_ATTR(info->extack, kind,
-				    "a configuration is proposed by RECONFIGURE");
-		return -EINVAL;
-	}
+	if (kind && nla_get_u8(kind) == PAXOS_NL_KIND_CONFIG)
+		return PAXOS_REFUSE_ATTR(info->extack, kind, -EINVAL,
+					 "a configuration is proposed by RECONFIGURE");
 	if (PAXOS_LACKS(info, PAXOS_A_VALUE, "a value"))
 		return -EINVAL;
 	if (nla_len(value) > PAXOS_VALUE_MAX) {

@@ -29,8 +29,7 @@ int paxos_nl_checkpoint_get(struct sk_buff *skb, struct genl_info *info)
 				   PAXOS_CMD_CHECKPOINT_GET);
 	paxos_group_lock(group);
 	if (group->dead) {
-		GENL_SET_ERR_MSG(info, "the group is being deleted");
-		err = -ESHUTDOWN;
+		err = paxos_being_deleted(info);
 	} else if (group->core.state != PAXOS_RUNNING) {
 		paxos_refuse_unstarted(group, info);
 		err = -EUNATCH;

@@ -534,10 +534,9 @@ static int group_dump_page(struct sk_buff *skb, struct netlink_callback *cb)
 	unsigned long id;
 	int err = 0;
 
-	if (paxos_dump_attrs(cb)[PAXOS_A_GROUP]) {
-		NL_SET_ERR_MSG(cb->extack, "a dump shows all groups: do not name one");
-		return -EINVAL;
-	}
+	if (paxos_dump_attrs(cb)[PAXOS_A_GROUP])
+		return PAXOS_REFUSE(cb->extack, -EINVAL,
+				    "a dump shows all groups: do not name one");
 	if (cb->args[1])
 		return 0;
 	cb->seq = READ_ONCE(groups->generation);

@@ -197,10 +197,9 @@ static int socket_narrow(struct kv_socket *socket, struct sock *sk, struct kv_ru
 
 	lockdep_assert_held(&sockets_mutex);
 	if (old && (old->group != (*rules)->group ||
-		    !kv_scope_within(&(*rules)->scope, &old->scope))) {
-		NL_SET_ERR_MSG(extack, "this socket is narrowed, and cannot be widened");
-		return -EPERM;
-	}
+		    !kv_scope_within(&(*rules)->scope, &old->scope)))
+		return PAXOS_REFUSE(extack, -EPERM,
+				    "this socket is narrowed, and cannot be widened");
 	err = old ? 0 : socket_deafen(sk, socket->portid, extack);
 	if (err)
 		return err;
@@ -226,10 +225,8 @@ int kv_nl_narrow(struct sk_buff *skb, struct genl_info *info)
 	BUILD_BUG_ON(PAXOS_KV_RIGHT_CHOSEN != KV_RIGHT_CHOSEN);
 	BUILD_BUG_ON(PAXOS_KV_RIGHT_ATTACH != KV_RIGHT_ATTACH);
 
-	if (pass->scope.granted) {
-		GENL_SET_ERR_MSG(info, "narrowing a socket needs CAP_NET_ADMIN");
-		return -EPERM;
-	}
+	if (pass->scope.granted)
+		return PAXOS_REFUSE(info->extack, -EPERM, "narrowing a socket needs CAP_NET_ADMIN");
 	rules = kv_rules_parse(info, false);
 	if (IS_ERR(rules))
 		return PTR_ERR(rules);
@@ -249,11 +246,9 @@ int kv_nl_lend(struct sk_buff *skb, struct genl_info *info)
 	int err;
 
 	/* any other sender could gain grants that only the opener has */
-	if (!pass->scope.granted || sk->sk_socket->file->f_cred != current_cred()) {
-		GENL_SET_ERR_MSG(info,
-				 "a socket can be lent only by its opener, without CAP_NET_ADMIN, and unless it is narrowed");
-		return -EPERM;
-	}
+	if (!pass->scope.granted || sk->sk_socket->file->f_cred != current_cred())
+		return PAXOS_REFUSE(info->extack, -EPERM,
+				    "a socket can be lent only by its opener, without CAP_NET_ADMIN, and unless it is narrowed");
 	mutex_lock(&sockets_mutex);
 	err = socket_deafen(sk, pass->socket->portid, info->extack);
 	if (!err) {

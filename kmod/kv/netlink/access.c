@@ -335,10 +335,8 @@ int kv_nl_access_get(struct sk_buff *skb, struct netlink_callback *cb)
 
 	if (paxos_refuse_narrowed(cb->skb, cb->extack))
 		return -EPERM;
-	if (!group) {
-		NL_SET_ERR_MSG(cb->extack, "a group must be named");
-		return -EINVAL;
-	}
+	if (!group)
+		return PAXOS_REFUSE(cb->extack, -EINVAL, "a group must be named");
 	replica = kv_replica_find(sock_net(skb->sk), nla_get_u32(group));
 	if (!replica)
 		return 0;

@@ -34,17 +34,14 @@ static int item_refuse(struct genl_info *info, const struct nlattr *attr,
 static int long_key_check(struct genl_info *info, const struct nlattr *key,
 			  const struct kv_item *item)
 {
-	if (!kv_nl_flag(info->attrs[PAXOS_KV_A_LONG])) {
-		NL_SET_ERR_MSG_ATTR(info->extack, key,
-				    "a key has at most 1024 bytes, unless the command asks for long keys");
-		return -ERANGE;
-	}
+	if (!kv_nl_flag(info->attrs[PAXOS_KV_A_LONG]))
+		return PAXOS_REFUSE_ATTR(info->extack, key, -ERANGE,
+					 "a key has at most 1024 bytes, unless the command asks for long keys");
 	if (item->target || (item->what != KV_PUT && item->what != KV_NOTIFY) ||
 	    !paxos_keys_short(item->key, item->key_len))
 		return 0;
-	NL_SET_ERR_MSG_ATTR(info->extack, key,
-			    "a key below lock/, elect/, queue/, service/ or dlm/ has at most 1024 bytes");
-	return -ENAMETOOLONG;
+	return PAXOS_REFUSE_ATTR(info->extack, key, -ENAMETOOLONG,
+				 "a key below lock/, elect/, queue/, service/ or dlm/ has at most 1024 bytes");
 }
 
 /* May a transaction have @item, which deletes a prefix or a range? */
@@ -59,8 +56,7 @@ static int sweep_check(struct genl_info *info, const struct kv_item *item)
 	mutex_unlock(&replica->mutex);
 	if (!refused)
 		return 0;
-	GENL_SET_ERR_MSG(info, KV_SWEEP_REFUSAL);
-	return -EPERM;
+	return PAXOS_REFUSE(info->extack, -EPERM, KV_SWEEP_REFUSAL);
 }
 
 static int parse_item(struct genl_info *info, struct nlattr *attr,
@@ -78,18 +74,14 @@ static int parse_item(struct genl_info *info, struct nlattr *attr,
 
 		if (type == PAXOS_KV_A_ITEM_PAD || type > PAXOS_KV_A_ITEM_MAX)
 			continue;
-		if (part[type]) {
-			NL_SET_ERR_MSG_ATTR(info->extack, part[type],
-					    "this attribute is repeated in the item");
-			return -EINVAL;
-		}
+		if (part[type])
+			return PAXOS_REFUSE_ATTR(info->extack, part[type], -EINVAL,
+						 "this attribute is repeated in the item");
 		part[type] = at;
 	}
-	if (!part[PAXOS_KV_A_ITEM_SECTION] || !part[PAXOS_KV_A_ITEM_WHAT]) {
-		NL_SET_ERR_MSG_ATTR(info->extack, attr,
-				    "an item needs a section, and a relation or operation");
-		return -EINVAL;
-	}
+	if (!part[PAXOS_KV_A_ITEM_SECTION] || !part[PAXOS_KV_A_ITEM_WHAT])
+		return PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
+					 "an item needs a section, and a relation or operation");
 	section = nla_get_u8(part[PAXOS_KV_A_ITEM_SECTION]);
 	item.what = nla_get_u8(part[PAXOS_KV_A_ITEM_WHAT]);
 	if (part[PAXOS_KV_A_ITEM_TARGET])
@@ -269,9 +261,8 @@ static int check_limit(struct genl_info *info, const struct nlattr *limit)
 	if (genl_info_net(info)->user_ns == &init_user_ns ||
 	    nla_get_u64(limit) <= KV_LIMIT_FOREIGN)
 		return 0;
-	NL_SET_ERR_MSG_ATTR(info->extack, limit,
-			    "outside the initial user namespace a store has 64 MiB at most");
-	return -EPERM;
+	return PAXOS_REFUSE_ATTR(info->extack, limit, -EPERM,
+				 "outside the initial user namespace a store has 64 MiB at most");
 }
 
 /* @how: enum kv_limit */
@@ -283,8 +274,8 @@ static int limit_how(struct genl_info *info, u64 bytes, u64 *how)
 							     kv_limit_how(bytes);
 	if (*how != KV_LIMIT_INITIAL || !kv_limit_said(replica))
 		return 0;
-	GENL_SET_ERR_MSG(info, "the limit was set before, or the store came from a snapshot");
-	return -EEXIST;
+	return PAXOS_REFUSE(info->extack, -EEXIST,
+			    "the limit was set before, or the store came from a snapshot");
 }
 
 /* 0 if the group is to choose the id of a new lease. */
@@ -295,9 +286,8 @@ static int chosen_lease(struct genl_info *info, u64 *id)
 	*id = lease ? nla_get_u64(lease) : 0;
 	if (!lease || *id & KV_LEASE_CHOSEN)
 		return 0;
-	NL_SET_ERR_MSG_ATTR(info->extack, lease,
-			    "ids below 2^63 are reserved for slots");
-	return -EINVAL;
+	return PAXOS_REFUSE_ATTR(info->extack, lease, -EINVAL,
+				 "ids below 2^63 are reserved for slots");
 }
 
 /* GRANT, KEEP, REVOKE, COMPACT, LIMIT */
@@ -313,11 +303,8 @@ int kv_nl_numbers(struct sk_buff *skb, struct genl_info *info)
 	    PAXOS_LACKS(info, attr, "the number for this command"))
 		return -EINVAL;
 	number = nla_get_u64(info->attrs[attr]);
-	if (!number) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[attr],
-				    "must not be 0");
-		return -EINVAL;
-	}
+	if (!number)
+		return PAXOS_REFUSE_ATTR(info->extack, info->attrs[attr], -EINVAL, "must not be 0");
 	if (type == KV_LIMIT && check_limit(info, info->attrs[attr]))
 		return -EPERM;
 	if (type == KV_LIMIT &&
@@ -341,18 +328,14 @@ int kv_nl_history(struct sk_buff *skb, struct genl_info *info)
 
 	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout"))
 		return -EINVAL;
-	if (revisions && period) {
-		NL_SET_ERR_MSG_ATTR(info->extack, period,
-				    "give either revisions or a period, not both");
-		return -EINVAL;
-	}
+	if (revisions && period)
+		return PAXOS_REFUSE_ATTR(info->extack, period, -EINVAL,
+					 "give either revisions or a period, not both");
 	if (revisions || period)
 		number = nla_get_u64(revisions ?: period);
-	if (number & KV_HISTORY_MS) {
-		NL_SET_ERR_MSG_ATTR(info->extack, revisions ?: period,
-				    "too long: leave this out to keep all history");
-		return -EINVAL;
-	}
+	if (number & KV_HISTORY_MS)
+		return PAXOS_REFUSE_ATTR(info->extack, revisions ?: period, -EINVAL,
+					 "too long: leave this out to keep all history");
 	if (period && number)
 		number |= KV_HISTORY_MS;
 	kv_entry_numbers(&writer, KV_HISTORY, number ?: KV_HISTORY_ALL, 0);

@@ -13,9 +13,8 @@ static int may_fence(struct sk_buff *skb, struct genl_info *info)
 	if (genl_info_net(info)->user_ns == &init_user_ns &&
 	    netlink_capable(skb, CAP_SYS_BOOT))
 		return 0;
-	GENL_SET_ERR_MSG(info,
-			 "this can restart the host: it needs CAP_SYS_BOOT in the initial user namespace");
-	return -EPERM;
+	return PAXOS_REFUSE(info->extack, -EPERM,
+			    "this can restart the host: it needs CAP_SYS_BOOT in the initial user namespace");
 }
 
 /* Set a message for an error of fence.c or watchdog.c. */
@@ -121,10 +120,8 @@ int kv_nl_fence_arm(struct sk_buff *skb, struct genl_info *info)
 
 	if (err)
 		return err;
-	if (!waits && GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_ARMED)) {
-		GENL_SET_ERR_MSG(info, "the armed flag is missing");
-		return -EINVAL;
-	}
+	if (!waits && GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_ARMED))
+		return PAXOS_REFUSE(info->extack, -EINVAL, "the armed flag is missing");
 	mutex_lock(&replica->fence_mutex);
 	err = armed ? kv_fence_arm(replica, nla_get_u8(armed),
 				   waits && nla_get_u8(waits)) :
@@ -188,10 +185,8 @@ int kv_nl_fence_watchdog(struct sk_buff *skb, struct genl_info *info)
 
 	if (err)
 		return err;
-	if (gives && GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_TIMEOUT)) {
-		GENL_SET_ERR_MSG(info, "the watchdog's time-out is missing");
-		return -EINVAL;
-	}
+	if (gives && GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_TIMEOUT))
+		return PAXOS_REFUSE(info->extack, -EINVAL, "the watchdog's time-out is missing");
 	parked = gives ? NULL : kv_fence_unpark(genl_info_net(info), group);
 	if (parked) {
 		err = take(parked, info);

@@ -56,21 +56,13 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 		get->choice.unless = nla_data(unless);
 		get->choice.unless_len = nla_len(unless);
 	}
-	if ((get->oldest && get->exact) || (unless && (!get->oldest || end))) {
-		NL_SET_ERR_MSG(extack,
-			       "'oldest' needs several keys, and 'unless' needs it and a prefix");
-		return -EINVAL;
-	}
-	if (get->exact && after) {
-		NL_SET_ERR_MSG(extack,
-			       "'after' cannot be given with an exact key");
-		return -EINVAL;
-	}
-	if (get->exact && end) {
-		NL_SET_ERR_MSG(extack,
-			       "an end cannot be given with an exact key");
-		return -EINVAL;
-	}
+	if ((get->oldest && get->exact) || (unless && (!get->oldest || end)))
+		return PAXOS_REFUSE(extack, -EINVAL,
+				    "'oldest' needs several keys, and 'unless' needs it and a prefix");
+	if (get->exact && after)
+		return PAXOS_REFUSE(extack, -EINVAL, "'after' cannot be given with an exact key");
+	if (get->exact && end)
+		return PAXOS_REFUSE(extack, -EINVAL, "an end cannot be given with an exact key");
 	return 0;
 }
 

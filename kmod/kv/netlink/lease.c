@@ -95,11 +95,9 @@ int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
 	result = kv_dump_admit(cb, &dump->pass);
 	if (result)
 		return result;
-	if (attrs[PAXOS_KV_A_LEASE] || attrs[PAXOS_KV_A_SHOW]) {
-		NL_SET_ERR_MSG(cb->extack,
-			       "a dump lists all leases: it takes no lease or show");
-		return -EINVAL;
-	}
+	if (attrs[PAXOS_KV_A_LEASE] || attrs[PAXOS_KV_A_SHOW])
+		return PAXOS_REFUSE(cb->extack, -EINVAL,
+				    "a dump lists all leases: it takes no lease or show");
 	page.replica = kv_dump_replica(cb);
 	if (IS_ERR(page.replica))
 		return PTR_ERR(page.replica);
@@ -155,10 +153,8 @@ int kv_nl_lease(struct sk_buff *skb, struct genl_info *info)
 	const struct kv_lease *lease;
 	int err;
 
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_LEASE)) {
-		GENL_SET_ERR_MSG(info, "name a lease, or request a dump");
-		return -EINVAL;
-	}
+	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_LEASE))
+		return PAXOS_REFUSE(info->extack, -EINVAL, "name a lease, or request a dump");
 	mutex_lock(&replica->mutex);
 	err = replica->error;
 	lease = err ? NULL : kv_lease_find(replica->store, nla_get_u64(attr));

@@ -213,16 +213,13 @@ int kv_nl_find_replica(struct genl_info *info)
 
 static int command_check(paxos_genl_ops *ops, struct genl_info *info, struct kv_pass *pass)
 {
-	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_GROUP)) {
-		GENL_SET_ERR_MSG(info, "a group must be named");
-		return -EINVAL;
-	}
+	if (GENL_REQ_ATTR_CHECK(info, PAXOS_KV_A_GROUP))
+		return PAXOS_REFUSE(info->extack, -EINVAL, "a group must be named");
 	if (likely(!pass->rules))
 		return 0;
 	if (ops->internal_flags & SCOPED)
 		return kv_pass_reserve(pass, info);
-	GENL_SET_ERR_MSG(info, "this socket is narrowed, and may not do that");
-	return -EPERM;
+	return PAXOS_REFUSE(info->extack, -EPERM, "this socket is narrowed, and may not do that");
 }
 
 /* info->user_ptr[0] becomes the store, and [1] the pass, each with a reference. */

@@ -133,11 +133,9 @@ static int dump_parse(struct get_dump *dump, struct netlink_callback *cb)
 
 	if (attrs[PAXOS_KV_A_TIMEOUT] || attrs[PAXOS_KV_A_END] ||
 	    attrs[PAXOS_KV_A_SHOW] || attrs[PAXOS_KV_A_TOTAL] ||
-	    attrs[PAXOS_KV_A_OLDEST]) {
-		NL_SET_ERR_MSG(cb->extack,
-			       "a dump takes no timeout, end, show, total or oldest");
-		return -EINVAL;
-	}
+	    attrs[PAXOS_KV_A_OLDEST])
+		return PAXOS_REFUSE(cb->extack, -EINVAL,
+				    "a dump takes no timeout, end, show, total or oldest");
 	return kv_get_parse(attrs, cb->extack, &dump->get);
 }
 

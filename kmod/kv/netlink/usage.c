@@ -324,10 +324,9 @@ int kv_nl_quota(struct sk_buff *skb, struct genl_info *info)
 	struct kv_get get;
 	int err;
 
-	if (pass->rules && !(pass->scope.rights & KV_RIGHT_RESERVE)) {
-		GENL_SET_ERR_MSG(info, "needs CAP_NET_ADMIN, or a gateway's narrowed socket");
-		return -EPERM;
-	}
+	if (pass->rules && !(pass->scope.rights & KV_RIGHT_RESERVE))
+		return PAXOS_REFUSE(info->extack, -EPERM,
+				    "needs CAP_NET_ADMIN, or a gateway's narrowed socket");
 	if (PAXOS_LACKS(info, PAXOS_KV_A_KEY, "a prefix") ||
 	    PAXOS_LACKS(info, PAXOS_KV_A_LIMIT, "a limit"))
 		return -EINVAL;
@@ -335,10 +334,9 @@ int kv_nl_quota(struct sk_buff *skb, struct genl_info *info)
 	      kv_pass_read(pass, &get, info->extack);
 	if (err)
 		return err;
-	if (nla_len(info->attrs[PAXOS_KV_A_KEY]) > PAXOS_KV_USAGE_KEY_MAX) {
-		GENL_SET_ERR_MSG(info, "the prefix of a quota has at most 128 bytes");
-		return -ENAMETOOLONG;
-	}
+	if (nla_len(info->attrs[PAXOS_KV_A_KEY]) > PAXOS_KV_USAGE_KEY_MAX)
+		return PAXOS_REFUSE(info->extack, -ENAMETOOLONG,
+				    "the prefix of a quota has at most 128 bytes");
 	mutex_lock(&replica->mutex);
 	quota = quota_place(&replica->usage, pass->socket);
 	if (quota) {
