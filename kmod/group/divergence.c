@@ -59,24 +59,19 @@ void paxos_divergence_heard(struct paxos_group *group, u8 id,
 	divergence_judge(group, now);
 }
 
-static int put_u64(struct sk_buff *skb, int attr, u64 value)
-{
-	return nla_put_u64_64bit(skb, attr, value, PAXOS_A_PAD);
-}
-
 /* About this member; the agent copies it into its heartbeats. */
 int paxos_divergence_put(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_core *core = &group->core;
 	u64 mark = core->commit - core->commit % PAXOS_CHECKSUM_EVERY;
 
-	if (put_u64(skb, PAXOS_A_CHECKSUM,
-		    paxos_core_checksum(core, core->commit)) ||
-	    put_u64(skb, PAXOS_A_MARK, paxos_core_checksum(core, mark)) ||
+	if (paxos_put_u64(skb, PAXOS_A_CHECKSUM,
+			  paxos_core_checksum(core, core->commit)) ||
+	    paxos_put_u64(skb, PAXOS_A_MARK, paxos_core_checksum(core, mark)) ||
 	    nla_put_u8(skb, PAXOS_A_HALTED, group->divergence.halted))
 		return -EMSGSIZE;
 	return group->divergence.slot ?
-	       put_u64(skb, PAXOS_A_DIVERGED, group->divergence.slot) : 0;
+	       paxos_put_u64(skb, PAXOS_A_DIVERGED, group->divergence.slot) : 0;
 }
 
 /* About member @id, compared with this one. */

@@ -116,9 +116,8 @@ int paxos_change_parse(struct genl_info *info, struct paxos_change *change)
 					 "a change needs an id and a role");
 	change->role = nla_get_u8(part[PAXOS_A_MEMBER_ROLE]);
 	change->wanted.id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);
-	change->renews = part[PAXOS_A_MEMBER_RENEW] && nla_get_u8(part[PAXOS_A_MEMBER_RENEW]);
-	change->exclusive = part[PAXOS_A_MEMBER_EXCLUSIVE] &&
-			    nla_get_u8(part[PAXOS_A_MEMBER_EXCLUSIVE]);
+	change->renews = paxos_u8_or(part[PAXOS_A_MEMBER_RENEW], 0);
+	change->exclusive = paxos_u8_or(part[PAXOS_A_MEMBER_EXCLUSIVE], 0);
 	if (!part[PAXOS_A_MEMBER_ADDRESS])
 		return 0;
 	err = paxos_attr_endpoint(info, attr, part, &endpoint);

@@ -128,8 +128,7 @@ void paxos_stages_see(struct paxos_group *group, enum paxos_event event,
 
 static int stage_put(struct sk_buff *skb, int attr, u64 when, u64 started)
 {
-	return when ? nla_put_u64_64bit(skb, attr, when - started,
-					PAXOS_A_PAD) : 0;
+	return when ? paxos_put_u64(skb, attr, when - started) : 0;
 }
 
 int paxos_stages_put(struct sk_buff *skb, const struct paxos_stages *stages,

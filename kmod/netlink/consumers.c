@@ -2,7 +2,6 @@
 #include <linux/mm.h>
 #include <linux/slab.h>
 #include <net/genetlink.h>
-#include "base/draft.h"
 #include "base/refuse.h"
 #include "core/wire.h"
 #include "group/group.h"
@@ -101,15 +100,13 @@ static int check_base(struct paxos_consumer *consumer, u64 base, bool loads,
 static int feed_begin(struct paxos_group *group, struct genl_info *info,
 		      bool loads)
 {
+	const u64 base = paxos_u64_or(info->attrs[PAXOS_A_SLOT], 0);
 	struct nlattr *value = info->attrs[PAXOS_A_VALUE];
 	struct paxos_consumer *consumer;
 	struct paxos_seen *seen;
 	LIST_HEAD(garbage);
-	u64 base = 0;
 	int err = 0;
 
-	if (info->attrs[PAXOS_A_SLOT])
-		base = nla_get_u64(info->attrs[PAXOS_A_SLOT]);
 	seen = kvcalloc(PAXOS_MEMBERS_MAX + 1, sizeof(*seen),
 			GFP_KERNEL_ACCOUNT);
 	if (!seen)
@@ -276,8 +273,7 @@ static int feed_nothing(struct paxos_group *group, struct genl_info *info)
 /* What the agent has made of the members' digests. */
 static int feed_verdict(struct paxos_group *group, struct genl_info *info, u8 what)
 {
-	const struct nlattr *attr = info->attrs[PAXOS_A_SLOT];
-	const u64 slot = attr ? nla_get_u64(attr) : 0;
+	const u64 slot = paxos_u64_or(info->attrs[PAXOS_A_SLOT], 0);
 	struct paxos_consumer *consumer;
 	int err;
 
@@ -405,18 +401,14 @@ static int consumers_reply(struct genl_info *info, unsigned int most)
 	struct paxos_group *group = info->user_ptr[0];
 	struct paxos_consumer *consumer;
 	struct sk_buff *answer;
-	void *header;
 	u32 n = 0;
 	int err;
 
-	answer = paxos_msg_new(128 + most * PAXOS_CONSUMER_SIZE, GFP_KERNEL);
+	answer = paxos_reply_new(info, 128 + most * PAXOS_CONSUMER_SIZE, GFP_KERNEL);
 	if (!answer)
 		return paxos_no_memory(info);
-	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
-				   PAXOS_CMD_CONSUMER_GET);
 	paxos_group_lock(group);
-	err = nla_put_u64_64bit(answer, PAXOS_A_COMMIT, group->core.commit,
-				PAXOS_A_PAD);
+	err = paxos_put_u64(answer, PAXOS_A_COMMIT, group->core.commit);
 	list_for_each_entry(consumer, &group->consumer.consumers, node) {
 		if (err || consumer->off || n == PAXOS_NL_CONSUMERS_MAX ||
 		    (!consumer->ops->snapshot_begin && !consumer->ops->digest &&
@@ -427,13 +419,8 @@ static int consumers_reply(struct genl_info *info, unsigned int most)
 		n++;
 	}
 	paxos_group_unlock(group);
-	if (err) {
-		WARN_ON_ONCE(most == PAXOS_NL_CONSUMERS_MAX);
-		paxos_msg_free(answer);
-		return err;
-	}
-	genlmsg_end(answer, header);
-	return genlmsg_reply(paxos_msg_finish(answer), info);
+	WARN_ON_ONCE(err && most == PAXOS_NL_CONSUMERS_MAX);
+	return paxos_reply(answer, info, err);
 }
 
 /* An agent keeps asking, and many kernels zero what they allocate: begin small. */
@@ -496,8 +483,7 @@ static int put_begun(struct sk_buff *answer, struct paxos_group *group,
 	struct paxos_consumer *consumer;
 	u32 len = paxos_core_checkpoint(&group->core, bytes);
 
-	if (nla_put_u64_64bit(answer, PAXOS_A_SLOT, group->consumer.snapshot.slot,
-			      PAXOS_A_PAD) ||
+	if (paxos_put_u64(answer, PAXOS_A_SLOT, group->consumer.snapshot.slot) ||
 	    nla_put_u32(answer, PAXOS_A_EPOCH, group->core.config.epoch) ||
 	    nla_put(answer, PAXOS_A_VALUE, len, bytes))
 		return -EMSGSIZE;
@@ -512,21 +498,19 @@ int paxos_nl_snapshot_begin(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = info->user_ptr[0];
 	struct sk_buff *answer;
-	void *header, *bytes;
+	void *bytes;
 	int err;
 
 	if (PAXOS_LACKS(info, PAXOS_A_AGENT, "the agent's port"))
 		return -EINVAL;
 	bytes = kmalloc(PAXOS_CHECKPOINT_MAX, GFP_KERNEL);
-	answer = paxos_msg_new(PAXOS_CHECKPOINT_MAX + 128 +
-			       PAXOS_NL_CONSUMERS_MAX * PAXOS_CONSUMER_SIZE,
-			       GFP_KERNEL);
+	answer = paxos_reply_new(info, PAXOS_CHECKPOINT_MAX + 128 +
+				 PAXOS_NL_CONSUMERS_MAX * PAXOS_CONSUMER_SIZE,
+				 GFP_KERNEL);
 	if (!bytes || !answer) {
 		err = paxos_no_memory(info);
 		goto out;
 	}
-	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
-				   PAXOS_CMD_SNAPSHOT_BEGIN);
 	paxos_group_lock(group);
 	err = paxos_agent_named(group, info) ?: views_begin(group, info);
 	if (!err) {
@@ -537,12 +521,7 @@ int paxos_nl_snapshot_begin(struct sk_buff *skb, struct genl_info *info)
 	paxos_group_unlock(group);
 out:
 	kfree(bytes);
-	if (err) {
-		paxos_msg_free(answer);
-		return err;
-	}
-	genlmsg_end(answer, header);
-	return genlmsg_reply(paxos_msg_finish(answer), info);
+	return paxos_reply(answer, info, err);
 }
 
 /*
@@ -587,7 +566,6 @@ int paxos_nl_snapshot_pull(struct sk_buff *skb, struct genl_info *info)
 	struct paxos_group *group = info->user_ptr[0];
 	struct paxos_chunk *chunk = NULL;
 	struct sk_buff *answer;
-	void *header;
 	int err;
 
 	if (PAXOS_LACKS(info, PAXOS_A_AGENT, "the agent's port") ||
@@ -600,28 +578,17 @@ int paxos_nl_snapshot_pull(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		return err;
 
-	answer = paxos_msg_new((chunk ? chunk->len : 0) + 128, GFP_KERNEL);
+	answer = paxos_reply_new(info, (chunk ? chunk->len : 0) + 128, GFP_KERNEL);
 	if (!answer)
-		goto lost;
-	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
-				   PAXOS_CMD_SNAPSHOT_PULL);
-	if (nla_put_u32(answer, PAXOS_A_WHICH,
-			nla_get_u32(info->attrs[PAXOS_A_WHICH])) ||
-	    (chunk && nla_put(answer, PAXOS_A_VALUE, chunk->len,
-			      chunk->bytes)))
-		goto lost;
-	genlmsg_end(answer, header);
-	err = genlmsg_reply(paxos_msg_finish(answer), info);
-	answer = NULL;
-	if (err)
-		goto lost;
+		err = -ENOMEM;
+	else
+		err = nla_put_u32(answer, PAXOS_A_WHICH, nla_get_u32(info->attrs[PAXOS_A_WHICH]));
+	if (!err && chunk)
+		err = nla_put(answer, PAXOS_A_VALUE, chunk->len, chunk->bytes);
 	kvfree(chunk);
-	return 0;
-
-lost:
+	if (!paxos_reply(answer, info, err))
+		return 0;
 	/* This chunk is lost, so the snapshot is not complete. */
-	paxos_msg_free(answer);
-	kvfree(chunk);
 	paxos_group_lock(group);
 	paxos_snapshot_end(group, -ENOMEM);
 	paxos_group_unlock(group);

@@ -31,15 +31,12 @@ int paxos_chosen_put(struct sk_buff *skb, struct paxos_group *group, u64 slot)
 	BUILD_BUG_ON((int)PAXOS_NL_KIND_DATA != PAXOS_DATA);
 	BUILD_BUG_ON((int)PAXOS_NL_KIND_CONFIG != PAXOS_CONFIG);
 	if (nla_put_u32(skb, PAXOS_A_GROUP, group->id) ||
-	    nla_put_u64_64bit(skb, PAXOS_A_SLOT, slot, PAXOS_A_PAD) ||
-	    nla_put_u64_64bit(skb, PAXOS_A_BALLOT, entry->ballot,
-			      PAXOS_A_PAD) ||
+	    paxos_put_u64(skb, PAXOS_A_SLOT, slot) ||
+	    paxos_put_u64(skb, PAXOS_A_BALLOT, entry->ballot) ||
 	    nla_put_u8(skb, PAXOS_A_KIND, value->kind) ||
 	    nla_put_u8(skb, PAXOS_A_ORIGIN, value->origin.member) ||
-	    nla_put_u64_64bit(skb, PAXOS_A_INCARNATION,
-			      value->origin.incarnation, PAXOS_A_PAD) ||
-	    nla_put_u64_64bit(skb, PAXOS_A_SEQ, value->origin.seq,
-			      PAXOS_A_PAD) ||
+	    paxos_put_u64(skb, PAXOS_A_INCARNATION, value->origin.incarnation) ||
+	    paxos_put_u64(skb, PAXOS_A_SEQ, value->origin.seq) ||
 	    nla_put(skb, PAXOS_A_VALUE, value->len, value->bytes))
 		return -EMSGSIZE;
 	return 0;
@@ -71,10 +68,8 @@ static int log_begin(struct paxos_group *group, struct netlink_callback *cb)
 
 	dump->instance = group->instance;
 	dump->next = group->core.log.first;
-	dump->last = U64_MAX;
+	dump->last = paxos_u64_or(attrs[PAXOS_A_LAST], U64_MAX);
 	cb->seq = 1;
-	if (attrs[PAXOS_A_LAST])
-		dump->last = nla_get_u64(attrs[PAXOS_A_LAST]);
 	if (!attrs[PAXOS_A_FIRST])
 		return 0;
 	dump->next = nla_get_u64(attrs[PAXOS_A_FIRST]);

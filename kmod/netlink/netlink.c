@@ -3,6 +3,7 @@
 #include <linux/slab.h>
 #include <linux/user_namespace.h>
 #include <net/genetlink.h>
+#include "base/draft.h"
 #include "base/narrowed.h"
 #include "base/refuse.h"
 #include "group/group.h"
@@ -54,6 +55,27 @@ static void release_group(paxos_genl_ops *ops, struct sk_buff *skb,
 {
 	if (info->user_ptr[0])
 		paxos_group_put(info->user_ptr[0]);
+}
+
+/* The answer to the command @info, with room for @size bytes of attributes; or NULL. */
+struct sk_buff *paxos_reply_new(struct genl_info *info, size_t size, gfp_t gfp)
+{
+	struct sk_buff *answer = paxos_msg_new(size, gfp);
+
+	if (answer)
+		genlmsg_put_reply(answer, info, &paxos_family, 0, info->genlhdr->cmd);
+	return answer;
+}
+
+/* Send @answer. If there is an @err, free it instead; it may then be NULL. */
+int paxos_reply(struct sk_buff *answer, struct genl_info *info, int err)
+{
+	if (err) {
+		paxos_msg_free(answer);
+		return err;
+	}
+	nlmsg_end(answer, nlmsg_hdr(answer));
+	return genlmsg_reply(paxos_msg_finish(answer), info);
 }
 
 static bool userns_groups;
@@ -202,15 +224,12 @@ static int stats_get(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = info->user_ptr[0];
 	struct sk_buff *answer;
-	void *header;
 	int err;
 
 	/* Each has a nest, a name of up to 20 bytes and a number. */
-	answer = genlmsg_new(PAXOS_COUNTS * 64, GFP_KERNEL);
+	answer = paxos_reply_new(info, PAXOS_COUNTS * 64, GFP_KERNEL);
 	if (!answer)
 		return paxos_no_memory(info);
-	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
-				   PAXOS_CMD_STATS_GET);
 	if (group)
 		err = nla_put_u32(answer, PAXOS_A_GROUP, group->id) ?:
 		      paxos_stats_put(answer, group->stats);
@@ -219,12 +238,8 @@ static int stats_get(struct sk_buff *skb, struct genl_info *info)
 					  paxos_net(genl_info_net(info))->stats);
 	if (!err && !group && PAXOS_CAN_ENCRYPT)
 		err = nla_put_u8(answer, PAXOS_A_ENCRYPTION, PAXOS_NL_ENCRYPTION_YES);
-	if (WARN_ON_ONCE(err)) {
-		nlmsg_free(answer);
-		return err;
-	}
-	genlmsg_end(answer, header);
-	return genlmsg_reply(answer, info);
+	WARN_ON_ONCE(err);
+	return paxos_reply(answer, info, err);
 }
 
 /* A command about one group, for its administrator. */

@@ -130,6 +130,27 @@ struct paxos_netlink {
 	struct paxos_shown shown;
 };
 
+static inline int paxos_put_u64(struct sk_buff *skb, int attr, u64 value)
+{
+	return nla_put_u64_64bit(skb, attr, value, PAXOS_A_PAD);
+}
+
+/* The number in @attr, or @otherwise if that is NULL. */
+static inline u8 paxos_u8_or(const struct nlattr *attr, u8 otherwise)
+{
+	return attr ? nla_get_u8(attr) : otherwise;
+}
+
+static inline u32 paxos_u32_or(const struct nlattr *attr, u32 otherwise)
+{
+	return attr ? nla_get_u32(attr) : otherwise;
+}
+
+static inline u64 paxos_u64_or(const struct nlattr *attr, u64 otherwise)
+{
+	return attr ? nla_get_u64(attr) : otherwise;
+}
+
 /* persist.c: group locked */
 void paxos_persist_records(struct paxos_core *core);
 struct sk_buff *paxos_persist_answer(struct paxos_group *group, u32 *portid);
@@ -200,6 +221,8 @@ int paxos_nl_consumer_feed(struct sk_buff *skb, struct genl_info *info);
 
 /* netlink.c: process context */
 extern struct genl_family paxos_family;
+struct sk_buff *paxos_reply_new(struct genl_info *info, size_t size, gfp_t gfp);
+int paxos_reply(struct sk_buff *answer, struct genl_info *info, int err);
 int paxos_netlink_init(void);
 void paxos_netlink_exit(void);
 

@@ -109,8 +109,7 @@ int paxos_attr_endpoint(struct genl_info *info, struct nlattr *attr,
 		return paxos_no_memory(info);
 	endpoint->port = nla_get_be16(part[PAXOS_A_MEMBER_PORT]);
 	err = parse_address(info, part[PAXOS_A_MEMBER_ADDRESS],
-			    part[PAXOS_A_MEMBER_SCOPE] ?
-			    nla_get_u32(part[PAXOS_A_MEMBER_SCOPE]) : 0,
+			    paxos_u32_or(part[PAXOS_A_MEMBER_SCOPE], 0),
 			    endpoint);
 	if (err) {
 		paxos_endpoint_free(endpoint);
@@ -120,7 +119,7 @@ int paxos_attr_endpoint(struct genl_info *info, struct nlattr *attr,
 	return 0;
 }
 
-/* Parse one PAXOS_A_MEMBER of GROUP_ADD or GROUP_SET. */
+/* Parse one PAXOS_A_MEMBER of GROUP_ADD, GROUP_SET or LINKS_SET. */
 static int parse_member(struct genl_info *info, struct nlattr *attr,
 			const struct nla_policy *policy, struct nlattr **part,
 			struct paxos_endpoint **out)
@@ -155,7 +154,7 @@ static int parse_members(struct genl_info *info,
 	struct paxos_endpoint *endpoint;
 	struct nlattr *attr;
 	int rest, i, err;
-	u8 id;
+	u8 id, role;
 
 	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
 		if (nla_type(attr) != PAXOS_A_MEMBER)
@@ -165,9 +164,8 @@ static int parse_members(struct genl_info *info,
 		if (err)
 			return err;
 		id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);
-		if (part[PAXOS_A_MEMBER_ROLE] &&
-		    nla_get_u8(part[PAXOS_A_MEMBER_ROLE]) ==
-		    PAXOS_NL_ROLE_NONE)
+		role = paxos_u8_or(part[PAXOS_A_MEMBER_ROLE], PAXOS_NL_ROLE_VOTER);
+		if (role == PAXOS_NL_ROLE_NONE)
 			err = PAXOS_REFUSE_ATTR(info->extack, attr, -EINVAL,
 						"a member must be a voter or a learner");
 		if (config->endpoints[id])
@@ -181,24 +179,12 @@ static int parse_members(struct genl_info *info,
 			return err;
 		}
 		config->endpoints[id] = endpoint;
-		if (part[PAXOS_A_MEMBER_ROLE] &&
-		    nla_get_u8(part[PAXOS_A_MEMBER_ROLE]) ==
-		    PAXOS_NL_ROLE_LEARNER)
+		if (role == PAXOS_NL_ROLE_LEARNER)
 			*learners |= paxos_member_bit(id);
 		else
 			*voters |= paxos_member_bit(id);
 	}
 	return 0;
-}
-
-static u32 u32_or(struct nlattr *attr, u32 otherwise)
-{
-	return attr ? nla_get_u32(attr) : otherwise;
-}
-
-static u8 u8_or(struct nlattr *attr, u8 otherwise)
-{
-	return attr ? nla_get_u8(attr) : otherwise;
 }
 
 static int parse_settings(struct genl_info *info,
@@ -208,11 +194,11 @@ static int parse_settings(struct genl_info *info,
 	u32 size;
 
 	settings->self = nla_get_u8(attrs[PAXOS_A_SELF]);
-	settings->durability = u8_or(attrs[PAXOS_A_DURABILITY], PAXOS_SYNC);
-	settings->window = u32_or(attrs[PAXOS_A_WINDOW], PAXOS_WINDOW_DEFAULT);
+	settings->durability = paxos_u8_or(attrs[PAXOS_A_DURABILITY], PAXOS_SYNC);
+	settings->window = paxos_u32_or(attrs[PAXOS_A_WINDOW], PAXOS_WINDOW_DEFAULT);
 	size = max_t(u32, PAXOS_LOG_DEFAULT, 2 * settings->window);
-	settings->log_size = u32_or(attrs[PAXOS_A_LOG_SIZE], size);
-	settings->bytes = u32_or(attrs[PAXOS_A_BYTES], PAXOS_BYTES_DEFAULT);
+	settings->log_size = paxos_u32_or(attrs[PAXOS_A_LOG_SIZE], size);
+	settings->bytes = paxos_u32_or(attrs[PAXOS_A_BYTES], PAXOS_BYTES_DEFAULT);
 
 	if (!is_power_of_2(settings->window))
 		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_WINDOW], -EINVAL,
@@ -247,17 +233,17 @@ int paxos_attr_config(struct genl_info *info,
 		return PAXOS_REFUSE(info->extack, -EINVAL,
 				    "a group needs an id, cluster, key, self and members");
 	config->id = nla_get_u32(attrs[PAXOS_A_GROUP]);
-	config->roaming = u8_or(attrs[PAXOS_A_ROAMING],
-				PAXOS_NL_ROAMING_INTERFACE);
-	config->dscp = u8_or(attrs[PAXOS_A_DSCP], 0);
+	config->roaming = paxos_u8_or(attrs[PAXOS_A_ROAMING],
+				      PAXOS_NL_ROAMING_INTERFACE);
+	config->dscp = paxos_u8_or(attrs[PAXOS_A_DSCP], 0);
 	nla_memcpy(config->cluster, attrs[PAXOS_A_CLUSTER],
 		   PAXOS_CLUSTER_SIZE);
 	err = parse_settings(info, &config->settings);
 	if (err)
 		return err;
-	config->settings.generation = u32_or(attrs[PAXOS_A_GENERATION], 0);
+	config->settings.generation = paxos_u32_or(attrs[PAXOS_A_GENERATION], 0);
 	if (config->settings.generation >
-	    (u32_or(attrs[PAXOS_A_EPOCH], 1) ? 0 : PAXOS_GENERATION_MAX))
+	    (paxos_u32_or(attrs[PAXOS_A_EPOCH], 1) ? 0 : PAXOS_GENERATION_MAX))
 		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_GENERATION], -EINVAL,
 					 "a generation needs epoch 0, and has at most 24 bits");
 	err = parse_members(info, config, &voters, &learners);
@@ -277,14 +263,14 @@ int paxos_attr_config(struct genl_info *info,
 	if (!voters)
 		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_MEMBER], -EINVAL,
 					 "a group needs a voter");
-	if (u32_or(attrs[PAXOS_A_EPOCH], 1) > PAXOS_EPOCH_MAX)
+	if (paxos_u32_or(attrs[PAXOS_A_EPOCH], 1) > PAXOS_EPOCH_MAX)
 		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_EPOCH], -EINVAL,
 					 "the epoch is too high: no configuration could follow it");
 	majority = hweight64(voters) / 2 + 1;
 	err = paxos_config_init(&config->config,
-				u32_or(attrs[PAXOS_A_EPOCH], 1), voters,
-				learners, u8_or(attrs[PAXOS_A_Q1], majority),
-				u8_or(attrs[PAXOS_A_Q2], majority));
+				paxos_u32_or(attrs[PAXOS_A_EPOCH], 1), voters,
+				learners, paxos_u8_or(attrs[PAXOS_A_Q1], majority),
+				paxos_u8_or(attrs[PAXOS_A_Q2], majority));
 	if (err)
 		return PAXOS_REFUSE_ATTR(info->extack, attrs[PAXOS_A_Q1] ?: attrs[PAXOS_A_Q2], err,
 					 "q1 and q2 must not exceed the number of voters, but their sum must");
@@ -474,7 +460,7 @@ static int peer_set(struct paxos_group *group, struct genl_info *info,
 		seen->commit = nla_get_u64(part[PAXOS_A_MEMBER_COMMIT]);
 	/* The agent may not have noticed yet that the member has another disk. */
 	if (part[PAXOS_A_MEMBER_DURABLE] &&
-	    u32_or(part[PAXOS_A_MEMBER_GENERATION], 0) ==
+	    paxos_u32_or(part[PAXOS_A_MEMBER_GENERATION], 0) ==
 	    paxos_core_generation(&group->core, id)) {
 		seen->durable = min_t(u64, PAXOS_NUMBER_MAX,
 				      nla_get_u64(part[PAXOS_A_MEMBER_DURABLE]));
@@ -527,9 +513,7 @@ static int links_parse(struct genl_info *info, struct paxos_group *group,
 	u8 id, other;
 	int err;
 
-	err = paxos_nest_parse(part, PAXOS_A_MEMBER_MAX, attr,
-			       paxos_member_set_policy, info->extack) ?:
-	      paxos_attr_endpoint(info, attr, part, &second);
+	err = parse_member(info, attr, paxos_member_set_policy, part, &second);
 	if (err)
 		return err;
 	id = nla_get_u8(part[PAXOS_A_MEMBER_ID]);

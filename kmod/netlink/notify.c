@@ -65,15 +65,14 @@ static struct sk_buff *notify_begin(struct paxos_group *group, u8 to,
 	return skb;
 }
 
-static struct sk_buff *event_begin(struct paxos_group *group, u8 event,
-				   void **header)
+static struct sk_buff *event_begin(struct paxos_group *group, u8 event)
 {
 	struct sk_buff *skb = notify_begin(group, NOTICE_EVENTS, NOTICE_SIZE);
 
 	if (!skb)
 		return NULL;
-	*header = genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_EVENT);
-	if (!*header || nla_put_u32(skb, PAXOS_A_GROUP, group->id) ||
+	if (!genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_EVENT) ||
+	    nla_put_u32(skb, PAXOS_A_GROUP, group->id) ||
 	    nla_put_u8(skb, PAXOS_A_EVENT, event)) {
 		nlmsg_free(skb);
 		return NULL;
@@ -82,74 +81,68 @@ static struct sk_buff *event_begin(struct paxos_group *group, u8 event,
 }
 
 /* @err: an attribute had no room, which cannot happen with NOTICE_SIZE. */
-static void event_end(struct paxos_group *group, struct sk_buff *skb,
-		      void *header, int err)
+static void event_end(struct paxos_group *group, struct sk_buff *skb, int err)
 {
 	if (WARN_ON_ONCE(err)) {
 		nlmsg_free(skb);
 		return;
 	}
-	genlmsg_end(skb, header);
+	nlmsg_end(skb, nlmsg_hdr(skb));
 	notify_queue(group, skb, NOTICE_EVENTS, 0);
 }
 
 void paxos_notify_plain(struct paxos_group *group, u8 event)
 {
-	void *header;
-	struct sk_buff *skb = event_begin(group, event, &header);
+	struct sk_buff *skb = event_begin(group, event);
 
 	if (skb)
-		event_end(group, skb, header, 0);
+		event_end(group, skb, 0);
+}
+
+static int member_put(struct sk_buff *skb, u8 member)
+{
+	struct nlattr *nest = nla_nest_start(skb, PAXOS_A_MEMBER);
+
+	if (!nest || nla_put_u8(skb, PAXOS_A_MEMBER_ID, member))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
 }
 
 void paxos_notify_member(struct paxos_group *group, u8 event, u8 member)
 {
-	struct nlattr *nest;
-	void *header;
-	struct sk_buff *skb = event_begin(group, event, &header);
-	int err;
+	struct sk_buff *skb = event_begin(group, event);
 
-	if (!skb)
-		return;
-	nest = nla_nest_start(skb, PAXOS_A_MEMBER);
-	err = !nest || nla_put_u8(skb, PAXOS_A_MEMBER_ID, member);
-	if (!err)
-		nla_nest_end(skb, nest);
-	event_end(group, skb, header, err);
+	if (skb)
+		event_end(group, skb, member_put(skb, member));
 }
 
 void paxos_notify_agent(struct paxos_group *group, u8 event, u32 portid)
 {
-	void *header;
-	struct sk_buff *skb = event_begin(group, event, &header);
+	struct sk_buff *skb = event_begin(group, event);
 
 	if (skb)
-		event_end(group, skb, header,
+		event_end(group, skb,
 			  nla_put_u32(skb, PAXOS_A_AGENT, portid));
 }
 
 /* @stalled: how many ms the oldest record has waited for the disk */
 void paxos_notify_stalled(struct paxos_group *group, u32 stalled)
 {
-	void *header;
-	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_STALLED,
-					  &header);
+	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_STALLED);
 
 	if (skb)
-		event_end(group, skb, header,
+		event_end(group, skb,
 			  nla_put_u32(skb, PAXOS_A_STALLED, stalled));
 }
 
 void paxos_notify_leader(struct paxos_group *group, u64 ballot)
 {
-	void *header;
-	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_LEADER,
-					  &header);
+	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_LEADER);
 
 	if (skb)
-		event_end(group, skb, header,
-			  nla_put_u64_64bit(skb, PAXOS_A_BALLOT, ballot,
-					    PAXOS_A_PAD) ||
+		event_end(group, skb,
+			  paxos_put_u64(skb, PAXOS_A_BALLOT, ballot) ||
 			  nla_put_u8(skb, PAXOS_A_LEADER,
 				     paxos_ballot_member(ballot)));
 }
@@ -158,11 +151,10 @@ void paxos_notify_quorum(struct paxos_group *group, u8 event)
 {
 	const struct paxos_config *config = &group->core.config;
 	u64 up = paxos_members_up(group, group->core.now);
-	void *header;
-	struct sk_buff *skb = event_begin(group, event, &header);
+	struct sk_buff *skb = event_begin(group, event);
 
 	if (skb)
-		event_end(group, skb, header,
+		event_end(group, skb,
 			  nla_put_u8(skb, PAXOS_A_UP,
 				     paxos_quorum_weight(config, up)) ||
 			  nla_put_u8(skb, PAXOS_A_NEEDED, config->q2));
@@ -170,45 +162,31 @@ void paxos_notify_quorum(struct paxos_group *group, u8 event)
 
 void paxos_notify_behind(struct paxos_group *group, u64 slot)
 {
-	void *header;
-	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_BEHIND,
-					  &header);
+	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_BEHIND);
 
 	if (skb)
-		event_end(group, skb, header,
-			  nla_put_u64_64bit(skb, PAXOS_A_SLOT, slot,
-					    PAXOS_A_PAD));
+		event_end(group, skb,
+			  paxos_put_u64(skb, PAXOS_A_SLOT, slot));
 }
 
 /* Checksums show that @member holds another log than this member. */
 void paxos_notify_diverged(struct paxos_group *group, u8 member)
 {
-	struct nlattr *nest;
-	void *header;
-	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_DIVERGED,
-					  &header);
-	int err;
+	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_DIVERGED);
 
-	if (!skb)
-		return;
-	err = nla_put_u64_64bit(skb, PAXOS_A_SLOT, group->divergence.slot,
-				PAXOS_A_PAD) ||
-	      nla_put_u8(skb, PAXOS_A_SELF, group->core.settings.self);
-	nest = nla_nest_start(skb, PAXOS_A_MEMBER);
-	err = err || !nest || nla_put_u8(skb, PAXOS_A_MEMBER_ID, member);
-	if (!err)
-		nla_nest_end(skb, nest);
-	event_end(group, skb, header, err);
+	if (skb)
+		event_end(group, skb,
+			  paxos_put_u64(skb, PAXOS_A_SLOT, group->divergence.slot) ||
+			  nla_put_u8(skb, PAXOS_A_SELF, group->core.settings.self) ||
+			  member_put(skb, member));
 }
 
 void paxos_notify_halted(struct paxos_group *group)
 {
-	void *header;
-	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_HALTED,
-					  &header);
+	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_HALTED);
 
 	if (skb)
-		event_end(group, skb, header,
+		event_end(group, skb,
 			  nla_put_u8(skb, PAXOS_A_HALTED,
 				     group->divergence.halted));
 }
@@ -230,27 +208,22 @@ void paxos_notify_missed(struct paxos_group *group)
 /* The agent says that slots will be deleted from its log. */
 void paxos_notify_space(struct paxos_group *group)
 {
-	void *header;
-	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_SPACE,
-					  &header);
+	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_SPACE);
 
 	if (skb)
-		event_end(group, skb, header, paxos_space_put(skb, group));
+		event_end(group, skb, paxos_space_put(skb, group));
 }
 
 /* A configuration is in force after @slot. */
 void paxos_notify_epoch(struct paxos_group *group, u64 slot)
 {
-	void *header;
-	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_EPOCH,
-					  &header);
+	struct sk_buff *skb = event_begin(group, PAXOS_NL_EVENT_EPOCH);
 
 	if (skb)
-		event_end(group, skb, header,
+		event_end(group, skb,
 			  nla_put_u32(skb, PAXOS_A_EPOCH,
 				      group->core.config.epoch) ||
-			  nla_put_u64_64bit(skb, PAXOS_A_SLOT, slot,
-					    PAXOS_A_PAD));
+			  paxos_put_u64(skb, PAXOS_A_SLOT, slot));
 }
 
 /* @slot was delivered. The notice looks like an answer of LOG_GET. */

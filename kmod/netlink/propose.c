@@ -40,12 +40,9 @@ static void netlink_done(struct paxos_request *request)
 
 	err = nla_put_u8(skb, PAXOS_A_OUTCOME, request->result);
 	if (!err && chosen)
-		err = nla_put_u64_64bit(skb, PAXOS_A_SLOT, request->slot,
-					PAXOS_A_PAD);
+		err = paxos_put_u64(skb, PAXOS_A_SLOT, request->slot);
 	if (!err)
-		err = nla_put_u64_64bit(skb, PAXOS_A_ELAPSED,
-					ktime_get_ns() - waiting->started,
-					PAXOS_A_PAD);
+		err = paxos_put_u64(skb, PAXOS_A_ELAPSED, ktime_get_ns() - waiting->started);
 	if (!err && waiting->stages)
 		err = paxos_stages_put(skb, waiting->stages, waiting->started);
 	if (!err && request->epoch)

@@ -13,20 +13,18 @@ int paxos_nl_checkpoint_get(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = info->user_ptr[0];
 	struct sk_buff *answer;
-	void *header, *bytes;
+	void *bytes;
 	u64 slot = 0;
 	u32 len = 0;
 	int err = 0;
 
 	/* The agent's disk thread waits for this. */
 	bytes = kmalloc(PAXOS_CHECKPOINT_MAX, GFP_NOIO);
-	answer = genlmsg_new(PAXOS_CHECKPOINT_MAX + 128, GFP_NOIO);
+	answer = paxos_reply_new(info, PAXOS_CHECKPOINT_MAX + 128, GFP_NOIO);
 	if (!bytes || !answer) {
 		err = paxos_no_memory(info);
 		goto out;
 	}
-	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
-				   PAXOS_CMD_CHECKPOINT_GET);
 	paxos_group_lock(group);
 	if (group->dead) {
 		err = paxos_being_deleted(info);
@@ -39,37 +37,25 @@ int paxos_nl_checkpoint_get(struct sk_buff *skb, struct genl_info *info)
 	}
 	paxos_group_unlock(group);
 	if (!err &&
-	    (nla_put_u64_64bit(answer, PAXOS_A_SLOT, slot, PAXOS_A_PAD) ||
+	    (paxos_put_u64(answer, PAXOS_A_SLOT, slot) ||
 	     nla_put(answer, PAXOS_A_VALUE, len, bytes)))
 		err = -EMSGSIZE;
-	if (!err) {
-		genlmsg_end(answer, header);
-		kfree(bytes);
-		return genlmsg_reply(answer, info);
-	}
 out:
 	kfree(bytes);
-	nlmsg_free(answer);
-	return err;
-}
-
-static u64 get_u64(const struct genl_info *info, int attr)
-{
-	return info->attrs[attr] ? nla_get_u64(info->attrs[attr]) : 0;
+	return paxos_reply(answer, info, err);
 }
 
 static void space_take(struct paxos_group *group, const struct genl_info *info)
 {
-	struct nlattr *held = info->attrs[PAXOS_A_SPACE_HELD];
 	struct paxos_space space = group->netlink.space;
 	bool news;
 
 	space.error = 0;
-	space.used = get_u64(info, PAXOS_A_SPACE_USED);
-	space.bound = get_u64(info, PAXOS_A_SPACE);
-	space.first = get_u64(info, PAXOS_A_SPACE_FIRST);
-	space.goes = get_u64(info, PAXOS_A_SPACE_GOES);
-	space.held = held ? nla_get_u8(held) : 0;
+	space.used = paxos_u64_or(info->attrs[PAXOS_A_SPACE_USED], 0);
+	space.bound = paxos_u64_or(info->attrs[PAXOS_A_SPACE], 0);
+	space.first = paxos_u64_or(info->attrs[PAXOS_A_SPACE_FIRST], 0);
+	space.goes = paxos_u64_or(info->attrs[PAXOS_A_SPACE_GOES], 0);
+	space.held = paxos_u8_or(info->attrs[PAXOS_A_SPACE_HELD], 0);
 	news = space.held && (space.held != group->netlink.space.held ||
 			      space.goes != group->netlink.space.goes);
 	group->netlink.space = space;
@@ -80,11 +66,10 @@ static void space_take(struct paxos_group *group, const struct genl_info *info)
 static void take_snapshot(struct paxos_space *space,
 			  const struct genl_info *info)
 {
-	struct nlattr *unsaved = info->attrs[PAXOS_A_UNSAVED];
 	struct nlattr *missing = info->attrs[PAXOS_A_MISSING];
 
-	space->snapshot = get_u64(info, PAXOS_A_SNAPSHOT);
-	space->unsaved = unsaved && nla_get_u8(unsaved);
+	space->snapshot = paxos_u64_or(info->attrs[PAXOS_A_SNAPSHOT], 0);
+	space->unsaved = paxos_u8_or(info->attrs[PAXOS_A_UNSAVED], 0);
 	space->missing[0] = '\0';
 	if (missing)
 		nla_strscpy(space->missing, missing, sizeof(space->missing));
@@ -105,7 +90,7 @@ int paxos_nl_space_set(struct sk_buff *skb, struct genl_info *info)
 		if (info->attrs[PAXOS_A_DISK_ERROR])
 			group->netlink.space.error = nla_get_u32(info->attrs[PAXOS_A_DISK_ERROR]);
 		if (info->attrs[PAXOS_A_TRIMMED])
-			group->netlink.space.trimmed = get_u64(info, PAXOS_A_TRIMMED);
+			group->netlink.space.trimmed = nla_get_u64(info->attrs[PAXOS_A_TRIMMED]);
 		if (info->attrs[PAXOS_A_SNAPSHOT])
 			take_snapshot(&group->netlink.space, info);
 	}
@@ -115,7 +100,7 @@ int paxos_nl_space_set(struct sk_buff *skb, struct genl_info *info)
 
 static int put_u64(struct sk_buff *skb, int attr, u64 value)
 {
-	return value ? nla_put_u64_64bit(skb, attr, value, PAXOS_A_PAD) : 0;
+	return value ? paxos_put_u64(skb, attr, value) : 0;
 }
 
 /* For GROUP_GET and for the event "space". */

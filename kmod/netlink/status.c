@@ -15,11 +15,6 @@
 /* How old a status may be when shown to users without privileges. */
 #define SHOWN_US	10000
 
-static int put_u64(struct sk_buff *skb, int attr, u64 value)
-{
-	return nla_put_u64_64bit(skb, attr, value, PAXOS_A_PAD);
-}
-
 static int member_put_u64(struct sk_buff *skb, int attr, u64 value)
 {
 	return value ? nla_put_u64_64bit(skb, attr, value,
@@ -288,7 +283,7 @@ static int transfer_put(struct sk_buff *skb, const struct paxos_group *group,
 	    transfer->goal <= group->core.commit)
 		return 0;
 	return nla_put_u8(skb, PAXOS_A_FROM, transfer->from) ?:
-	       put_u64(skb, PAXOS_A_GOAL, transfer->goal);
+	       paxos_put_u64(skb, PAXOS_A_GOAL, transfer->goal);
 }
 
 static u64 members_probing(const struct paxos_group *group, u64 now)
@@ -313,28 +308,28 @@ static int state_put(struct sk_buff *skb, const struct paxos_group *group,
 	BUILD_BUG_ON((int)PAXOS_NL_STATE_STOPPED != PAXOS_STOPPED);
 	BUILD_BUG_ON((int)PAXOS_NL_PHASE_LEADER != PAXOS_LEADER);
 	BUILD_BUG_ON((int)PAXOS_NL_DURABILITY_MEMORY != PAXOS_MEMORY);
-	if (put_u64(skb, PAXOS_A_INSTANCE, group->instance) ||
+	if (paxos_put_u64(skb, PAXOS_A_INSTANCE, group->instance) ||
 	    nla_put_u8(skb, PAXOS_A_STATE, core->state) ||
 	    nla_put_u8(skb, PAXOS_A_PHASE, core->role) ||
 	    nla_put_u8(skb, PAXOS_A_WAIT, waits_for(group, now)) ||
-	    put_u64(skb, PAXOS_A_BALLOT, core->ballot) ||
-	    put_u64(skb, PAXOS_A_PROMISED, core->promised) ||
+	    paxos_put_u64(skb, PAXOS_A_BALLOT, core->ballot) ||
+	    paxos_put_u64(skb, PAXOS_A_PROMISED, core->promised) ||
 	    nla_put_u8(skb, PAXOS_A_LEADER, core->leader) ||
-	    put_u64(skb, PAXOS_A_SLOT, max(core->log.last, core->commit)) ||
-	    put_u64(skb, PAXOS_A_FIRST, core->log.first) ||
-	    put_u64(skb, PAXOS_A_COMMIT, core->commit) ||
-	    put_u64(skb, PAXOS_A_LSN, core->lsn) ||
-	    put_u64(skb, PAXOS_A_DURABLE, core->durable) ||
-	    put_u64(skb, PAXOS_A_UNTOLD, paxos_core_untold(core)) ||
-	    put_u64(skb, PAXOS_A_UNREADY, group->netlink.unready) ||
-	    put_u64(skb, PAXOS_A_PROBING, members_probing(group, now)) ||
+	    paxos_put_u64(skb, PAXOS_A_SLOT, max(core->log.last, core->commit)) ||
+	    paxos_put_u64(skb, PAXOS_A_FIRST, core->log.first) ||
+	    paxos_put_u64(skb, PAXOS_A_COMMIT, core->commit) ||
+	    paxos_put_u64(skb, PAXOS_A_LSN, core->lsn) ||
+	    paxos_put_u64(skb, PAXOS_A_DURABLE, core->durable) ||
+	    paxos_put_u64(skb, PAXOS_A_UNTOLD, paxos_core_untold(core)) ||
+	    paxos_put_u64(skb, PAXOS_A_UNREADY, group->netlink.unready) ||
+	    paxos_put_u64(skb, PAXOS_A_PROBING, members_probing(group, now)) ||
 	    nla_put_u32(skb, PAXOS_A_PENDING, paxos_core_pending(core)) ||
 	    nla_put_u32(skb, PAXOS_A_BYTES_USED, core->value_bytes) ||
 	    nla_put_u8(skb, PAXOS_A_UP,
 		       paxos_quorum_weight(&core->config, up)) ||
 	    nla_put_u32(skb, PAXOS_A_AGENT, group->netlink.agent.portid))
 		return -EMSGSIZE;
-	if (core->behind > core->commit + 1 && put_u64(skb, PAXOS_A_BEHIND, core->behind))
+	if (core->behind > core->commit + 1 && paxos_put_u64(skb, PAXOS_A_BEHIND, core->behind))
 		return -EMSGSIZE;
 	if (group->transport.epoch_heard > core->config.epoch &&
 	    nla_put_u32(skb, PAXOS_A_EPOCH_HEARD, group->transport.epoch_heard))
@@ -346,10 +341,10 @@ static int state_put(struct sk_buff *skb, const struct paxos_group *group,
 	    nla_put_u32(skb, PAXOS_A_AWAY,
 			div_u64(now - group->transport.away, USEC_PER_MSEC)))
 		return -EMSGSIZE;
-	if (core->forgot && put_u64(skb, PAXOS_A_FORGOT, core->forgot))
+	if (core->forgot && paxos_put_u64(skb, PAXOS_A_FORGOT, core->forgot))
 		return -EMSGSIZE;
 	if (core->incarnation &&
-	    put_u64(skb, PAXOS_A_INCARNATION, core->incarnation))
+	    paxos_put_u64(skb, PAXOS_A_INCARNATION, core->incarnation))
 		return -EMSGSIZE;
 	if (transfer_put(skb, group, now) || paxos_space_put(skb, group) ||
 	    paxos_divergence_put(skb, group))
@@ -461,25 +456,17 @@ static int status_reply(struct sk_buff *skb, struct genl_info *info, size_t size
 {
 	struct paxos_group *group = info->user_ptr[0];
 	struct sk_buff *answer;
-	void *header;
 	int err;
 
-	answer = paxos_msg_new(size, GFP_KERNEL);
+	answer = paxos_reply_new(info, size, GFP_KERNEL);
 	if (!answer)
 		return paxos_no_memory(info);
-	header = genlmsg_put_reply(answer, info, &paxos_family, 0,
-				   PAXOS_CMD_GROUP_GET);
 	err = status_put(answer, group, skb);
-	if (err) {
-		paxos_msg_free(answer);
-		if (err == -ENOMEM)
-			return paxos_no_memory(info);
-		if (err == -ENOENT)
-			GENL_SET_ERR_MSG(info, "the group is being deleted");
-		return err;
-	}
-	genlmsg_end(answer, header);
-	return genlmsg_reply(paxos_msg_finish(answer), info);
+	if (err == -ENOMEM)
+		paxos_no_memory(info);
+	else if (err == -ENOENT)
+		GENL_SET_ERR_MSG(info, "the group is being deleted");
+	return paxos_reply(answer, info, err);
 }
 
 /*

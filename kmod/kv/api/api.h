@@ -9,6 +9,7 @@
 /* store.c: process context */
 struct paxos_kv *kv_user_new(struct kv_replica *replica);
 int kv_user_error(struct kv_replica *replica);
+int kv_user_barrier(struct kv_replica *replica, u32 timeout_ms);
 int kv_user_numbers(struct paxos_kv *kv, enum kv_type type, u64 number,
 		    u64 *lease, u32 timeout_ms);
 int kv_user_vital(struct paxos_kv *kv, struct paxos_kv_request *request,

@@ -18,6 +18,14 @@ int kv_user_error(struct kv_replica *replica)
 	return err == -ESTALE ? -ENOTRECOVERABLE : err;
 }
 
+/* Like kv_barrier(), with the errors of linux/paxos_kv.h. */
+int kv_user_barrier(struct kv_replica *replica, u32 timeout_ms)
+{
+	int err = kv_barrier(replica, timeout_ms);
+
+	return err ? kv_user_error(replica) ?: err : 0;
+}
+
 /*
  * Open @replica, for paxos_kv_close(). Takes over the reference, also if this
  * fails.
@@ -229,11 +237,9 @@ int paxos_kv_read(struct paxos_kv *kv, struct paxos_kv_query *query,
 	if (query->revision && query->revision <= replica->store->applied)
 		known = true;
 	mutex_unlock(&replica->mutex);
-	if (!known) {
-		err = kv_barrier(replica, timeout_ms);
-		if (err)
-			return kv_user_error(replica) ?: err;
-	}
+	err = known ? 0 : kv_user_barrier(replica, timeout_ms);
+	if (err)
+		return err;
 	mutex_lock(&replica->mutex);
 	err = read_page(kv, query, page);
 	mutex_unlock(&replica->mutex);

@@ -154,8 +154,7 @@ static int change_propose(struct genl_info *info, struct kv_writer *writer)
 	if (err)
 		return err;
 	rank.suspect = change_suspect(replica, writer);
-	err = kv_answer_new(&answer, genl_info_net(info), info->snd_portid,
-			    info->snd_seq, info->genlhdr->cmd, KV_ANSWER);
+	err = kv_nl_answer_new(&answer, info, KV_ANSWER);
 	if (err)
 		return kv_refuse(info->extack, err);
 	answer.pass = kv_pass_hold(pass);

@@ -160,9 +160,7 @@ static int take(struct kv_fence *fence, struct genl_info *info)
 	fd = get_unused_fd_flags(O_CLOEXEC);
 	if (fd < 0)
 		return fd;
-	err = kv_answer_new(&answer, genl_info_net(info), info->snd_portid,
-			    info->snd_seq, PAXOS_KV_CMD_FENCE_WATCHDOG,
-			    KV_ANSWER);
+	err = kv_nl_answer_new(&answer, info, KV_ANSWER);
 	if (err) {
 		put_unused_fd(fd);
 		return err;
@@ -203,11 +201,6 @@ int kv_nl_fence_watchdog(struct sk_buff *skb, struct genl_info *info)
 	return refuse(info, err);
 }
 
-static int put_number(struct sk_buff *skb, int type, u64 number)
-{
-	return nla_put_u64_64bit(skb, type, number, PAXOS_KV_A_PAD);
-}
-
 static int put_state(struct sk_buff *skb, struct kv_fence *fence)
 {
 	u64 now, safe;
@@ -216,13 +209,13 @@ static int put_state(struct sk_buff *skb, struct kv_fence *fence)
 	spin_lock_bh(&fence->lock);
 	now = kv_now_ms();
 	safe = fence->state == FENCE_LOST ? 0 : kv_fence_lost_at(fence);
-	err = put_number(skb, PAXOS_KV_A_LEASE, fence->lease) ?:
-	      put_number(skb, PAXOS_KV_A_TTL, fence->ttl) ?:
-	      put_number(skb, PAXOS_KV_A_AGE, now - fence->sent) ?:
-	      put_number(skb, PAXOS_KV_A_REMAINING,
+	err = kv_put_u64(skb, PAXOS_KV_A_LEASE, fence->lease) ?:
+	      kv_put_u64(skb, PAXOS_KV_A_TTL, fence->ttl) ?:
+	      kv_put_u64(skb, PAXOS_KV_A_AGE, now - fence->sent) ?:
+	      kv_put_u64(skb, PAXOS_KV_A_REMAINING,
 			 safe > now ? safe - now : 0) ?:
-	      put_number(skb, PAXOS_KV_A_PERIOD, kv_fence_period(fence)) ?:
-	      put_number(skb, PAXOS_KV_A_TOOK, fence->took) ?:
+	      kv_put_u64(skb, PAXOS_KV_A_PERIOD, kv_fence_period(fence)) ?:
+	      kv_put_u64(skb, PAXOS_KV_A_TOOK, fence->took) ?:
 	      nla_put_u8(skb, PAXOS_KV_A_WAITS,
 			 fence->waits && list_empty(&fence->users));
 	spin_unlock_bh(&fence->lock);
@@ -239,8 +232,7 @@ int kv_nl_fence_get(struct sk_buff *skb, struct genl_info *info)
 	struct kv_answer answer;
 	int err;
 
-	err = kv_answer_new(&answer, genl_info_net(info), info->snd_portid,
-			    info->snd_seq, PAXOS_KV_CMD_FENCE_GET, KV_ANSWER);
+	err = kv_nl_answer_new(&answer, info, KV_ANSWER);
 	if (err)
 		return kv_refuse(info->extack, err);
 	err = nla_put_u32(answer.skb, PAXOS_KV_A_GROUP, replica->group);
@@ -250,9 +242,5 @@ int kv_nl_fence_get(struct sk_buff *skb, struct genl_info *info)
 	if (!err && replica->fence)
 		err = put_state(answer.skb, replica->fence);
 	mutex_unlock(&replica->fence_mutex);
-	if (WARN_ON_ONCE(err)) {
-		kv_answer_free(&answer);
-		return err;
-	}
-	return kv_answer_send(&answer);
+	return kv_nl_answer_send(&answer, err);
 }

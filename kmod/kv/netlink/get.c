@@ -39,16 +39,14 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 		range->after = nla_data(after);
 		range->after_len = nla_len(after);
 	}
-	if (attrs[PAXOS_KV_A_EXACT])
-		get->exact = nla_get_u8(attrs[PAXOS_KV_A_EXACT]);
+	get->exact = kv_nl_flag(attrs[PAXOS_KV_A_EXACT]);
 	if (attrs[PAXOS_KV_A_REVISION])
 		range->revision = nla_get_u64(attrs[PAXOS_KV_A_REVISION]);
 	if (attrs[PAXOS_KV_A_COUNT])
 		range->limit = nla_get_u64(attrs[PAXOS_KV_A_COUNT]);
 	if (attrs[PAXOS_KV_A_SHOW])
 		get->show = nla_get_u8(attrs[PAXOS_KV_A_SHOW]);
-	if (attrs[PAXOS_KV_A_TOTAL])
-		get->total = nla_get_u8(attrs[PAXOS_KV_A_TOTAL]);
+	get->total = kv_nl_flag(attrs[PAXOS_KV_A_TOTAL]);
 	get->large = kv_nl_flag(attrs[PAXOS_KV_A_LARGE]);
 	get->long_keys = kv_nl_flag(attrs[PAXOS_KV_A_LONG]);
 	get->oldest = kv_nl_flag(attrs[PAXOS_KV_A_OLDEST]);
@@ -186,11 +184,9 @@ static int answer_fill(struct kv_store *store, struct kv_get *get,
 	bool more = get->range.more;
 	int err;
 
-	err = nla_put_u64_64bit(skb, PAXOS_KV_A_REVISION, get->range.at,
-				PAXOS_KV_A_PAD);
+	err = kv_put_u64(skb, PAXOS_KV_A_REVISION, get->range.at);
 	if (!err && total)
-		err = nla_put_u64_64bit(skb, PAXOS_KV_A_COUNT, *total,
-					PAXOS_KV_A_PAD);
+		err = kv_put_u64(skb, PAXOS_KV_A_COUNT, *total);
 	if (!err && more)
 		err = nla_put_u8(skb, PAXOS_KV_A_MORE, 1);
 	if (err || !pairs->size)
@@ -342,23 +338,18 @@ int kv_nl_get(struct sk_buff *skb, struct genl_info *info)
 	return err;
 }
 
-static int value_answer(struct kv_replica *replica, struct genl_info *info,
+static int value_answer(struct genl_info *info,
 			const struct kv_pair *pair, u32 offset)
 {
 	u32 len = min_t(u32, pair->value_len - offset, VALUE_PART);
 	struct kv_answer answer;
 	int err;
 
-	err = kv_answer_new(&answer, replica->net, info->snd_portid, info->snd_seq,
-			    PAXOS_KV_CMD_VALUE, nla_total_size(len));
+	err = kv_nl_answer_new(&answer, info, nla_total_size(len));
 	if (err)
 		return err;
 	err = nla_put(answer.skb, PAXOS_KV_A_DATA, len, pair->value + offset);
-	if (WARN_ON_ONCE(err)) {
-		kv_answer_free(&answer);
-		return err;
-	}
-	return kv_answer_send(&answer);
+	return kv_nl_answer_send(&answer, err);
 }
 
 int kv_nl_value(struct sk_buff *skb, struct genl_info *info)
@@ -395,7 +386,7 @@ int kv_nl_value(struct sk_buff *skb, struct genl_info *info)
 		goto out;
 	}
 	err = kv_get_refuse(info->extack, &get,
-			    err ?: value_answer(replica, info, &pair, offset));
+			    err ?: value_answer(info, &pair, offset));
 out:
 	mutex_unlock(&replica->mutex);
 	return err;

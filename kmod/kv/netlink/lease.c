@@ -6,12 +6,9 @@
 
 static int lease_put(struct sk_buff *skb, const struct kv_lease *lease)
 {
-	return nla_put_u64_64bit(skb, PAXOS_KV_A_LEASE, lease->id,
-				 PAXOS_KV_A_PAD) ?:
-	       nla_put_u64_64bit(skb, PAXOS_KV_A_TTL, lease->ttl,
-				 PAXOS_KV_A_PAD) ?:
-	       nla_put_u64_64bit(skb, PAXOS_KV_A_RENEWED, lease->renewed,
-				 PAXOS_KV_A_PAD);
+	return kv_put_u64(skb, PAXOS_KV_A_LEASE, lease->id) ?:
+	       kv_put_u64(skb, PAXOS_KV_A_TTL, lease->ttl) ?:
+	       kv_put_u64(skb, PAXOS_KV_A_RENEWED, lease->renewed);
 }
 
 static bool lease_shown(const struct kv_pass *pass, const struct kv_store *store,
@@ -106,7 +103,7 @@ int kv_nl_leases(struct sk_buff *skb, struct netlink_callback *cb)
 	return result;
 }
 
-static int lease_answer(struct kv_replica *replica, const struct genl_info *info,
+static int lease_answer(struct kv_replica *replica, struct genl_info *info,
 			const struct kv_lease *lease, bool keys)
 {
 	u64 now = kv_now_ms(), end = kv_lease_deadline(replica, lease);
@@ -124,25 +121,18 @@ static int lease_answer(struct kv_replica *replica, const struct genl_info *info
 		kv_lease_keys(replica->store, lease, kv_pairs_found, &pairs);
 	if (pairs.refused)
 		return -EMSGSIZE;
-	err = kv_answer_new(&answer, replica->net, info->snd_portid,
-			    info->snd_seq, PAXOS_KV_CMD_LEASES,
-			    KV_ANSWER + pairs.size);
+	err = kv_nl_answer_new(&answer, info, KV_ANSWER + pairs.size);
 	if (err)
 		return err;
 	err = lease_put(answer.skb, lease) ?:
-	      nla_put_u64_64bit(answer.skb, PAXOS_KV_A_REMAINING,
-				end > now ? end - now : 0, PAXOS_KV_A_PAD);
+	      kv_put_u64(answer.skb, PAXOS_KV_A_REMAINING, end > now ? end - now : 0);
 	if (!err && pairs.more)
 		err = nla_put_u8(answer.skb, PAXOS_KV_A_MORE, 1);
 	pairs.skb = answer.skb;
 	pairs.size = 0;
 	if (!err && keys)
 		kv_lease_keys(replica->store, lease, kv_pairs_found, &pairs);
-	if (WARN_ON_ONCE(err)) {
-		kv_answer_free(&answer);
-		return err;
-	}
-	return kv_answer_send(&answer);
+	return kv_nl_answer_send(&answer, err);
 }
 
 int kv_nl_lease(struct sk_buff *skb, struct genl_info *info)

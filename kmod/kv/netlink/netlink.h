@@ -43,6 +43,29 @@ struct kv_get {
 
 extern struct genl_family paxos_kv_family;
 
+/* Like kv_answer_new(), for the command @info. */
+static inline int kv_nl_answer_new(struct kv_answer *answer, struct genl_info *info,
+				   size_t size)
+{
+	return kv_answer_new(answer, genl_info_net(info), info->snd_portid, info->snd_seq,
+			     info->genlhdr->cmd, size);
+}
+
+/* Send @answer. @err: an attribute had no room, which its size rules out. */
+static inline int kv_nl_answer_send(struct kv_answer *answer, int err)
+{
+	if (WARN_ON_ONCE(err)) {
+		kv_answer_free(answer);
+		return err;
+	}
+	return kv_answer_send(answer);
+}
+
+static inline int kv_put_u64(struct sk_buff *skb, int attr, u64 value)
+{
+	return nla_put_u64_64bit(skb, attr, value, PAXOS_KV_A_PAD);
+}
+
 /* netlink.c: process context */
 struct kv_replica *kv_nl_replica(struct genl_info *info);
 int kv_nl_find_replica(struct genl_info *info);

@@ -16,31 +16,22 @@ int kv_nl_info(struct sk_buff *skb, struct genl_info *info)
 
 	err = kv_info(replica, &is);
 	if (!err)
-		err = kv_answer_new(&answer, genl_info_net(info),
-				    info->snd_portid, info->snd_seq,
-				    PAXOS_KV_CMD_INFO, KV_ANSWER);
+		err = kv_nl_answer_new(&answer, info, KV_ANSWER);
 	if (err)
 		return kv_refuse(info->extack, err);
 	err = nla_put_u32(answer.skb, PAXOS_KV_A_GROUP, replica->group) ?:
-	      nla_put_u64_64bit(answer.skb, PAXOS_KV_A_REVISION, is.revision,
-				PAXOS_KV_A_PAD) ?:
-	      nla_put_u64_64bit(answer.skb, PAXOS_KV_A_COMPACTED, is.compacted,
-				PAXOS_KV_A_PAD) ?:
-	      nla_put_u64_64bit(answer.skb, PAXOS_KV_A_USED, is.used,
-				PAXOS_KV_A_PAD) ?:
-	      nla_put_u64_64bit(answer.skb, PAXOS_KV_A_LIMIT, is.limit,
-				PAXOS_KV_A_PAD) ?:
+	      kv_put_u64(answer.skb, PAXOS_KV_A_REVISION, is.revision) ?:
+	      kv_put_u64(answer.skb, PAXOS_KV_A_COMPACTED, is.compacted) ?:
+	      kv_put_u64(answer.skb, PAXOS_KV_A_USED, is.used) ?:
+	      kv_put_u64(answer.skb, PAXOS_KV_A_LIMIT, is.limit) ?:
 	      nla_put_u8(answer.skb, PAXOS_KV_A_SUCCEEDED, is.leads) ?:
 	      nla_put_u8(answer.skb, PAXOS_KV_A_FULL, is.full);
 	if (!err && is.automatic)
-		err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_LIVE, is.live,
-					PAXOS_KV_A_PAD);
+		err = kv_put_u64(answer.skb, PAXOS_KV_A_LIVE, is.live);
 	if (!err && is.revisions)
-		err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_HISTORY,
-					is.revisions, PAXOS_KV_A_PAD);
+		err = kv_put_u64(answer.skb, PAXOS_KV_A_HISTORY, is.revisions);
 	if (!err && is.period_ms)
-		err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_PERIOD,
-					is.period_ms, PAXOS_KV_A_PAD);
+		err = kv_put_u64(answer.skb, PAXOS_KV_A_PERIOD, is.period_ms);
 	if (err) {
 		kv_answer_free(&answer);
 		return err;

@@ -287,8 +287,7 @@ int kv_nl_usage(struct sk_buff *skb, struct genl_info *info)
 	int err;
 	u8 kind;
 
-	err = kv_answer_new(&answer, genl_info_net(info), info->snd_portid, info->snd_seq,
-			    PAXOS_KV_CMD_USAGE, ARRAY_SIZE(finders) * ROW_SIZE);
+	err = kv_nl_answer_new(&answer, info, ARRAY_SIZE(finders) * ROW_SIZE);
 	for (kind = 0; !err && kind < ARRAY_SIZE(finders); kind++) {
 		struct row row = { .kind = kind, .who = { INVALID_UID, INVALID_GID } };
 

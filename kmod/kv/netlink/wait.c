@@ -25,13 +25,8 @@ static int answer_barrier(struct kv_replica *replica,
 			    KV_ANSWER);
 	if (err)
 		return err;
-	err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_REVISION,
-				replica->store->applied, PAXOS_KV_A_PAD);
-	if (WARN_ON_ONCE(err)) {
-		kv_answer_free(&answer);
-		return err;
-	}
-	return kv_answer_send(&answer);
+	err = kv_put_u64(answer.skb, PAXOS_KV_A_REVISION, replica->store->applied);
+	return kv_nl_answer_send(&answer, err);
 }
 
 static void waiter_free(struct kv_waiter *waiter)

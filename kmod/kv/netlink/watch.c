@@ -124,15 +124,10 @@ static int watch_answer(struct kv_replica *replica, struct kv_watch *watch,
 	pairs.skb = answer.skb;
 	if (pairs.size)
 		watch_look(replica, watch, position, &pairs);
-	err = nla_put_u64_64bit(answer.skb, PAXOS_KV_A_REVISION,
-				position->revision, PAXOS_KV_A_PAD) ?:
+	err = kv_put_u64(answer.skb, PAXOS_KV_A_REVISION, position->revision) ?:
 	      nla_put_u32(answer.skb, PAXOS_KV_A_SUB, position->sub);
-	if (WARN_ON_ONCE(err)) {
-		kv_answer_free(&answer);
-		return err;
-	}
 	*steps += pairs.size / 256;
-	return kv_answer_send(&answer) ?: 1;
+	return kv_nl_answer_send(&answer, err) ?: 1;
 }
 
 /* @err: why it was not answered, or 0 */
@@ -373,7 +368,6 @@ static struct kv_watch *watch_new(const struct genl_info *info,
 {
 	const struct kv_range *range = &get->range;
 	struct nlattr *sub = info->attrs[PAXOS_KV_A_SUB];
-	struct nlattr *before = info->attrs[PAXOS_KV_A_BEFORE];
 	struct kv_watch *watch;
 
 	watch = kzalloc(sizeof(*watch) + range->prefix_len + range->end_len,
@@ -392,7 +386,7 @@ static struct kv_watch *watch_new(const struct genl_info *info,
 	watch->sleeper.socket = watch->pass->socket;
 	watch->sleeper.position.revision = range->revision;
 	watch->sleeper.position.sub = sub ? nla_get_u32(sub) : 0;
-	watch->before = before && nla_get_u8(before);
+	watch->before = kv_nl_flag(info->attrs[PAXOS_KV_A_BEFORE]);
 	watch->large = get->large;
 	watch->long_keys = get->long_keys;
 	watch->sleeper.span = (struct kv_span){

@@ -367,9 +367,9 @@ int paxos_elected(struct paxos_kv *kv, const char *name, size_t name_len,
 	if (err < 0)
 		return err;
 	range.prefix_len = err;
-	err = serializable ? 0 : kv_barrier(replica, timeout_ms);
+	err = serializable ? 0 : kv_user_barrier(replica, timeout_ms);
 	if (err)
-		return kv_user_error(replica) ?: err;
+		return err;
 	mutex_lock(&replica->mutex);
 	err = kv_user_error(replica);
 	if (!err)

@@ -14,13 +14,6 @@ struct kv_queue *kv_queue_new(const char *name, size_t name_len, const char *id,
 int kv_queue_each(struct kv_replica *replica, const struct kv_queue *queue, enum kv_part part,
 		  u64 *revision, kv_found found, void *context);
 
-static inline int kv_queue_barrier(struct kv_replica *replica, u32 timeout_ms)
-{
-	int err = kv_barrier(replica, timeout_ms);
-
-	return err ? kv_user_error(replica) ?: err : 0;
-}
-
 static inline struct paxos_kv_item kv_queue_do(u8 operation, const struct kv_queue *queue,
 					       enum kv_part part, u64 number)
 {

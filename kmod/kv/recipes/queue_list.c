@@ -93,7 +93,7 @@ int paxos_queue_stat(struct paxos_kv *kv, const char *name, size_t name_len,
 	memset(state, 0, sizeof(*state));
 	if (IS_ERR(queue))
 		return PTR_ERR(queue);
-	err = kv_queue_barrier(kv->replica, timeout_ms);
+	err = kv_user_barrier(kv->replica, timeout_ms);
 	for (i = 0; i < ARRAY_SIZE(places) && !err; i++) {
 		census.part = places[i];
 		err = kv_queue_each(kv->replica, queue, places[i], &census.revision, census_add,
@@ -157,7 +157,7 @@ int paxos_queue_next(struct paxos_kv *kv, char name[PAXOS_QUEUE_NAME_MAX + 1], u
 
 	range.prefix_len = scnprintf(from, sizeof(from), PAXOS_KEYS_QUEUE "%s%s", name,
 				     *name ? "0" : "");
-	return kv_queue_barrier(kv->replica, timeout_ms) ?:
+	return kv_user_barrier(kv->replica, timeout_ms) ?:
 	       queue_read(kv->replica, &range, next_found, name) ?: range.more ? 0 : -ENOENT;
 }
 EXPORT_SYMBOL_GPL(paxos_queue_next);

@@ -171,7 +171,7 @@ int paxos_queue_take(struct paxos_kv *kv, const char *name, size_t name_len,
 		err = pop_look(&pop, until);
 		/* only a quorum can say that there is no item */
 		if (err == -ENOENT)
-			err = kv_queue_barrier(kv->replica, timeout_ms) ?: pop_look(&pop, until);
+			err = kv_user_barrier(kv->replica, timeout_ms) ?: pop_look(&pop, until);
 		err = err ?: pop_try(&pop);
 	} while (err == 1);
 	kfree(pop.queue);
