@@ -16,6 +16,12 @@
 	error;								\
 })
 
+#define PAXOS_REFUSE_ATTR_FMT(extack, attr, error, format, ...) ({	\
+	NL_SET_BAD_ATTR(extack, attr);					\
+	PAXOS_REFUSE_FMT(extack, format, ##__VA_ARGS__);		\
+	error;								\
+})
+
 /* Is @attr missing? If so, the message says that @what, a string, is needed. */
 #define PAXOS_LACKS(info, attr, what) ({				\
 	bool __lacks = GENL_REQ_ATTR_CHECK(info, attr);			\

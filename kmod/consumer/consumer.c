@@ -91,13 +91,7 @@ void paxos_consumer_leave(struct paxos_consumer *consumer)
 	paxos_stream_fail(&consumer->saving.out, -ESHUTDOWN);
 }
 
-/* Process context, after that: snapshot_save() has returned, or never runs. */
-void paxos_consumer_quiet(struct paxos_consumer *consumer)
-{
-	paxos_saving_cancel(consumer);
-}
-
-/* After that, when no work of the handle runs any more. */
+/* After paxos_saving_cancel(), when no work of the handle runs any more. */
 void paxos_consumer_close(struct paxos_consumer *consumer)
 {
 	LIST_HEAD(garbage);

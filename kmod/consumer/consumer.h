@@ -312,7 +312,6 @@ int paxos_consumer_turn(struct paxos_consumer *consumer);
 void paxos_consumer_leave(struct paxos_consumer *consumer);
 /* consumer.c, for handle.c and apply.c: process context */
 void paxos_consumer_work(struct paxos_consumer *consumer);
-void paxos_consumer_quiet(struct paxos_consumer *consumer);
 void paxos_consumer_close(struct paxos_consumer *consumer);
 /* consumer.c: any context */
 void paxos_consumer_wake(struct paxos_consumer *consumer);

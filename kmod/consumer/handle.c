@@ -326,7 +326,7 @@ void paxos_close(struct paxos_handle *handle)
 	wait_for_completion(&handle->idle);
 	if (handle->ops) {
 		flush_work(&handle->answer);
-		paxos_consumer_quiet(&handle->consumer);
+		paxos_saving_cancel(&handle->consumer);
 	}
 	cancel_work_sync(&handle->work);
 	if (handle->ops)

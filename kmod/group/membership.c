@@ -129,11 +129,8 @@ int paxos_change_parse(struct genl_info *info, struct paxos_change *change)
 	return 0;
 }
 
-#define REFUSE(info, error, format, ...) ({				\
-	NL_SET_BAD_ATTR((info)->extack, (info)->attrs[PAXOS_A_MEMBER]);	\
-	PAXOS_REFUSE_FMT((info)->extack, format, ##__VA_ARGS__);	\
-	error;								\
-})
+#define REFUSE(info, error, ...) \
+	PAXOS_REFUSE_ATTR_FMT((info)->extack, (info)->attrs[PAXOS_A_MEMBER], error, __VA_ARGS__)
 
 /* May @wanted have this address, beside the other members? */
 static int check_place(struct paxos_group *group, struct genl_info *info,

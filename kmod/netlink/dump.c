@@ -73,13 +73,10 @@ static int log_begin(struct paxos_group *group, struct netlink_callback *cb)
 	if (!attrs[PAXOS_A_FIRST])
 		return 0;
 	dump->next = nla_get_u64(attrs[PAXOS_A_FIRST]);
-	if (dump->next < group->core.log.first) {
-		NL_SET_BAD_ATTR(cb->extack, attrs[PAXOS_A_FIRST]);
-		PAXOS_REFUSE_FMT(cb->extack,
-				 "slots below %llu were trimmed",
-				 group->core.log.first);
-		return -ERANGE;
-	}
+	if (dump->next < group->core.log.first)
+		return PAXOS_REFUSE_ATTR_FMT(cb->extack, attrs[PAXOS_A_FIRST], -ERANGE,
+					     "slots below %llu were trimmed",
+					     group->core.log.first);
 	return 0;
 }
 
@@ -141,13 +138,10 @@ static int log_dump_page(struct sk_buff *skb, struct netlink_callback *cb)
 	if (!attr)
 		return PAXOS_REFUSE(cb->extack, -EINVAL, "a group must be named");
 	group = paxos_group_get(sock_net(skb->sk), nla_get_u32(attr));
-	if (!group) {
-		NL_SET_BAD_ATTR(cb->extack, attr);
-		PAXOS_REFUSE_FMT(cb->extack,
-				 "no group %u in this network namespace",
-				 nla_get_u32(attr));
-		return -ENOENT;
-	}
+	if (!group)
+		return PAXOS_REFUSE_ATTR_FMT(cb->extack, attr, -ENOENT,
+					     "no group %u in this network namespace",
+					     nla_get_u32(attr));
 	paxos_group_lock(group);
 	if (!group->dead)
 		err = log_dump_some(skb, cb, group);

@@ -37,11 +37,8 @@ int paxos_build_put(struct sk_buff *skb, const struct paxos_group *group, u8 id)
 	return seen->levels ? build_put(skb, seen->build, seen->levels - 1) : 0;
 }
 
-#define REFUSE(info, error, format, ...) ({				\
-	NL_SET_BAD_ATTR((info)->extack, (info)->attrs[PAXOS_A_LEVEL]);	\
-	PAXOS_REFUSE_FMT((info)->extack, format, ##__VA_ARGS__);	\
-	error;								\
-})
+#define REFUSE(info, error, ...) \
+	PAXOS_REFUSE_ATTR_FMT((info)->extack, (info)->attrs[PAXOS_A_LEVEL], error, __VA_ARGS__)
 
 /* Does member @id know @level? */
 static int check_member(const struct paxos_group *group, struct genl_info *info,

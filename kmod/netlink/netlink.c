@@ -40,13 +40,10 @@ static int find_group(paxos_genl_ops *ops, struct sk_buff *skb,
 		return PAXOS_REFUSE(info->extack, -EINVAL, "a group must be named");
 	info->user_ptr[0] = paxos_group_get(genl_info_net(info),
 					    nla_get_u32(attr));
-	if (!info->user_ptr[0]) {
-		NL_SET_BAD_ATTR(info->extack, attr);
-		PAXOS_REFUSE_FMT(info->extack,
-				 "no group %u in this network namespace",
-				 nla_get_u32(attr));
-		return -ENOENT;
-	}
+	if (!info->user_ptr[0])
+		return PAXOS_REFUSE_ATTR_FMT(info->extack, attr, -ENOENT,
+					     "no group %u in this network namespace",
+					     nla_get_u32(attr));
 	return 0;
 }
 

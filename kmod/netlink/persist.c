@@ -320,19 +320,13 @@ static int persist_acknowledge(struct paxos_group *group,
 		paxos_refuse_unstarted(group, info);
 		return -EUNATCH;
 	}
-	if (lsn < core->durable) {
-		NL_SET_BAD_ATTR(info->extack, info->attrs[PAXOS_A_LSN]);
-		PAXOS_REFUSE_FMT(info->extack,
-				 "all records up to %llu were already acknowledged",
-				 core->durable);
-		return -ERANGE;
-	}
-	if (paxos_core_durable(core, lsn, now)) {
-		NL_SET_BAD_ATTR(info->extack, info->attrs[PAXOS_A_LSN]);
-		PAXOS_REFUSE_FMT(info->extack, "the last record is %llu",
-				 core->lsn);
-		return -ERANGE;
-	}
+	if (lsn < core->durable)
+		return PAXOS_REFUSE_ATTR_FMT(info->extack, info->attrs[PAXOS_A_LSN], -ERANGE,
+					     "all records up to %llu were already acknowledged",
+					     core->durable);
+	if (paxos_core_durable(core, lsn, now))
+		return PAXOS_REFUSE_ATTR_FMT(info->extack, info->attrs[PAXOS_A_LSN], -ERANGE,
+					     "the last record is %llu", core->lsn);
 	if (lsn >= agent->last)
 		agent->given = 0;
 	if (lsn >= agent->urgent)

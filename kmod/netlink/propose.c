@@ -235,13 +235,10 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 					 "a configuration is proposed by RECONFIGURE");
 	if (PAXOS_LACKS(info, PAXOS_A_VALUE, "a value"))
 		return -EINVAL;
-	if (nla_len(value) > PAXOS_VALUE_MAX) {
-		NL_SET_BAD_ATTR(info->extack, value);
-		PAXOS_REFUSE_FMT(info->extack,
-				 "the value has %u bytes; the limit is %u",
-				 nla_len(value), PAXOS_VALUE_MAX);
-		return -EMSGSIZE;
-	}
+	if (nla_len(value) > PAXOS_VALUE_MAX)
+		return PAXOS_REFUSE_ATTR_FMT(info->extack, value, -EMSGSIZE,
+					     "the value has %u bytes; the limit is %u",
+					     nla_len(value), PAXOS_VALUE_MAX);
 	waiting = netlink_request(info, PAXOS_CMD_PROPOSE);
 	if (!waiting)
 		return -ENOMEM;
