@@ -21,6 +21,8 @@ static void event_apply(void *context, u64 slot, const void *bytes, u32 len)
 	}
 	if (unlikely(READ_ONCE(replica->keeps.behind)))
 		kv_calls_renewed(replica, 0);
+	if (unlikely(replica->maintenance))
+		kv_fence_follow_mode(replica);
 	if (!err && result.deleted)
 		kv_held_applied(replica, slot);
 	if (!err)
@@ -59,6 +61,7 @@ static void event_tick(struct kv_replica *replica)
 	/* these believe the store, and what they lose is lost for good */
 	kv_renew_tick(replica);
 	kv_fenced_tick(replica);
+	kv_fence_follow_mode(replica);
 }
 
 static void event_give_up(struct kv_replica *replica)

@@ -193,6 +193,16 @@ bool kv_fence_suspended(const struct kv_replica *replica, u64 lease)
 	       kv_fence_recorded(replica, lease);
 }
 
+/* When maintenance mode ends, a host that has only just come back needs time to renew. */
+void kv_fence_follow_mode(struct kv_replica *replica)
+{
+	bool on = key_revision(replica, PAXOS_KEYS_MAINTENANCE);
+
+	if (replica->maintenance && !on)
+		replica->anew = true;
+	replica->maintenance = on;
+}
+
 /* This host's store is enough once it has applied a grant, a keep or a barrier. */
 bool kv_fence_inert(const struct kv_replica *replica)
 {

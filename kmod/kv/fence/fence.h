@@ -137,6 +137,7 @@ static inline int kv_fence_record(char key[FENCE_RECORD_SIZE], u64 lease)
 void kv_fence_end(struct kv_replica *replica);
 /* fence.c: process context, kv_replica.mutex held */
 bool kv_fence_suspended(const struct kv_replica *replica, u64 lease);
+void kv_fence_follow_mode(struct kv_replica *replica);
 bool kv_fence_recorded(const struct kv_replica *replica, u64 lease);
 bool kv_fence_inert(const struct kv_replica *replica);
 /* fence.c: process context, kv_replica.fence_mutex held */
