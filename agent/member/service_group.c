@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <libgen.h>
@@ -143,22 +142,20 @@ static const char *choice_read(const char *path, uint32_t *group)
 	return NULL;
 }
 
+/* It gets its name only once it is on the disk, or a power cut could leave it empty. */
 static void choice_write(const char *path, uint32_t group)
 {
-	char text[16], copy[PATH_MAX], *directory = dirname(strcpy(copy, path));
-	int fd = -1;
+	char text[16], copy[PATH_MAX + 8], *directory = dirname(strcpy(copy, path));
 
 	if (!mkdir(directory, 0755))
 		whole_file_settle(directory);
-	if (!whole_file_write(path, text, sprintf(text, "%" PRIu32 "\n", group)))
-		fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0 || fsync(fd) || whole_file_settle(path))
+	snprintf(copy, sizeof(copy), "%s.draft", path);
+	if (whole_file_write(copy, text, sprintf(text, "%" PRIu32 "\n", group)) ||
+	    whole_file_sync(copy) || rename(copy, path) || whole_file_settle(path))
 		say_warning("cannot write %s: %m. Set Group = %" PRIu32 " before you add another group",
 			    path, group);
 	else
 		say_notice("using group %" PRIu32 " from now on, as recorded in %s", group, path);
-	if (fd >= 0)
-		close(fd);
 }
 
 int service_group(struct netlink *netlink, const char *config, uint32_t *group, char *error,
