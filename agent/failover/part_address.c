@@ -38,7 +38,9 @@ static enum verdict address_start(struct part *part, struct job *job)
 	while (!(held = floating_update(part->floating, part->why)) &&
 	       session_now() < deadline && !job->cancelled())
 		session_wait(deadline);
-	return held == 1 ? VERDICT_GOOD : VERDICT_FAILED;
+	if (held == 1)
+		return VERDICT_GOOD;
+	return floating_is_queued(part->floating) ? VERDICT_ELSEWHERE : VERDICT_FAILED;
 }
 
 static enum verdict address_stop(struct part *part, struct job *job)

@@ -85,6 +85,23 @@ SCENARIO(a_long_wait_for_the_lock_is_no_failure_of_the_owner)
 	CHECK(logged(1, "waiting for " ADDRESS) && !logged(1, "failure 1 of"));
 }
 
+SCENARIO(nor_is_one_that_outlasts_a_start)
+{
+	unsigned int host;
+
+	start();
+	for (host = 1; host <= 3; host++)
+		hosts[host].disk->latency = 200 * MILLISECOND;
+	power_off(1);
+	UNTIL(logged(2, ": starting") || logged(3, ": starting"));
+	for (host = 1; host <= 3; host++)
+		hosts[host].disk->frozen_until = world_now + 330 * SECOND;
+	task_sleep(330 * SECOND);
+	UNTIL(answers(2) || answers(3));
+	CHECK(logged(2, "must stop: waiting for") + logged(3, "must stop: waiting for"));
+	CHECK(!logged(2, "failure 1 of") && !logged(3, "failure 1 of"));
+}
+
 SCENARIO(the_old_cluster_keeps_it_until_a_restore_is_confirmed)
 {
 	start();
