@@ -45,8 +45,8 @@ static struct account {
 
 const char *resets_forbidden;
 static uint64_t looks;
-/* When anything but a log disk was last at fault; and whether all was well for a while after that. */
-static uint64_t troubled;
+/* When anything but a log disk was last at fault; when nothing was; and whether that came later. */
+static uint64_t troubled, all_well_at;
 static bool only_disks_stall;
 
 static bool is_paused(const struct node *node)
@@ -132,6 +132,8 @@ static void stalls_update(void)
 	}
 	if (!network_works_without(NULL))
 		troubled = world_now;
+	if (all_well)
+		all_well_at = world_now;
 	only_disks_stall = troubled + SETTLING < world_now && (only_disks_stall || all_well);
 }
 
@@ -217,6 +219,13 @@ static void resets_watch(void *context)
 			account_update(node);
 		task_sleep(LOOK);
 	}
+}
+
+/* One that a stall has caused is no excuse, but one that a stall has interrupted is. */
+void resets_note_election(void)
+{
+	if (all_well_at + 2 * LOOK > world_now)
+		troubled = world_now;
 }
 
 void resets_note_opening(const struct host *host)

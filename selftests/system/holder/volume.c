@@ -181,7 +181,9 @@ static void volume_hear(struct node *node, const char *line)
 	struct node *member;
 	unsigned int id;
 
-	if (!armed || !(strstr(armed, "close its volumes")))
+	if (strstr(line, " leads, ballot ") || strstr(line, "no leader is known"))
+		resets_note_election();
+	if (!armed || !strstr(armed, "close its volumes"))
 		return;
 	while (host > line && strncmp(host, "host ", 5))
 		host--;

@@ -57,6 +57,7 @@ extern struct power_switch {
 void resets_judge(void);
 /* If set, the manual says that now no host is reset or fenced, whatever happens: because of this. */
 extern const char *resets_forbidden;
+void resets_note_election(void);
 /* @host begins to open the volume. */
 void resets_note_opening(const struct host *host);
 /* Another host is about to fence @host, or has done so: @how. */

@@ -297,3 +297,37 @@ SCENARIO(a_daemon_that_cannot_start_still_disarms_its_host)
 	volume_enable(NODE(3));
 	check_fine();
 }
+
+SCENARIO(maintenance_mode_may_end_as_soon_as_the_network_is_back)
+{
+	uint64_t duration;
+
+	found_with_volume();
+	resets_forbidden = "as maintenance mode ends";
+	/* One of these ends just before the lease would. */
+	for (duration = 8700 * MILLISECOND; duration < 9 * SECOND; duration += 50 * MILLISECOND) {
+		ON(1, "paxosctl maintenance on");
+		UNTIL(lease_age(3) < 50);
+		outage(NODE(3), duration);
+		insist(NULL, NODE(1), "paxosctl maintenance off");
+		check_unharmed();
+	}
+}
+
+SCENARIO(a_power_cut_leaves_no_empty_record_of_the_group)
+{
+	unsigned int turn;
+
+	found_with_volume();
+	for (turn = 0; turn < 24; turn++) {
+		unit_stop(NODE(2), DLM_UNIT);
+		tree_remove(NODE(2)->host, "/var/lib/paxos-dlm/group");
+		NODE(2)->host->disk->cut_at_names = false;
+		NODE(2)->host->disk->cut_in = 5 + turn % 2;
+		unit_start(NODE(2), DLM_UNIT);
+		task_sleep(SECOND);
+		NODE(2)->host->disk->cut_in = 0;
+		host_cut_power(NODE(2)->host);
+		UNTIL(unit_is_active(NODE(2), DLM_UNIT));
+	}
+}
