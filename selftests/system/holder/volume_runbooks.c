@@ -135,14 +135,14 @@ static bool fault_slow_lun(struct step *step)
 static bool fault_switch(struct step *step)
 {
 	unsigned int *count = pick(step, 3) ? &power_switch.fails : &power_switch.hangs;
-	const uint64_t duration = pick(step, count == &power_switch.fails ? 40 * SECOND : 100 * SECOND);
+	const uint64_t duration = pick(step, 40 * SECOND) + (count == &power_switch.hangs ? 75 * SECOND : 0);
 
 	if (!fencing.command)
 		return false;
 	narrate("the power switch %s for %.3f s", count == &power_switch.fails ? "fails" : "hangs",
 		seconds(duration));
 	++*count;
-	if (pick(step, 2))
+	if (pick(step, 4))
 		outage(last_write.node, duration);
 	else
 		task_sleep(duration);
