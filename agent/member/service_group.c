@@ -142,14 +142,17 @@ static const char *choice_read(const char *path, uint32_t *group)
 	return NULL;
 }
 
-/* It gets its name only once it is on the disk, or a power cut could leave it empty. */
+/*
+ * It gets its name only once it is on the disk, or a power cut could leave it empty. Other
+ * services may be writing it, too.
+ */
 static void choice_write(const char *path, uint32_t group)
 {
-	char text[16], copy[PATH_MAX + 8], *directory = dirname(strcpy(copy, path));
+	char text[16], copy[PATH_MAX + 24], *directory = dirname(strcpy(copy, path));
 
 	if (!mkdir(directory, 0755))
 		whole_file_settle(directory);
-	snprintf(copy, sizeof(copy), "%s.draft", path);
+	snprintf(copy, sizeof(copy), "%s.draft-%d", path, getpid());
 	if (whole_file_write(copy, text, sprintf(text, "%" PRIu32 "\n", group)) ||
 	    whole_file_sync(copy) || rename(copy, path) || whole_file_settle(path))
 		say_warning("cannot write %s: %m. Set Group = %" PRIu32 " before you add another group",

@@ -67,6 +67,35 @@ static struct process *move_start(void)
 	return command_start(NODE(3), "paxosctl failover move app");
 }
 
+/* All services of a host share the file that names their group. */
+SCENARIO(two_services_record_their_group_together)
+{
+	struct process *a, *b;
+	unsigned int i;
+
+	found(1, "");
+	tree_write(&hosts[1], "/etc/paxos/a.failover", "Address = 10.77.200.1/16\n");
+	tree_write(&hosts[1], "/etc/paxos/b.failover", "Address = 10.77.200.2/16\n");
+	for (i = 0; i < 10; i++) {
+		tree_remove(&hosts[1], "/var/lib/paxos-failover");
+		a = command_start(NODE(1), "paxos-failover /etc/paxos/a.failover");
+		task_sleep(i * 200 * MICROSECOND);
+		b = command_start(NODE(1), "paxos-failover /etc/paxos/b.failover");
+		task_sleep(SECOND / 10);
+		power_off(1);
+		power_on(1);
+		CHECK(!strstr(a->err.text, "cannot write") && !strstr(b->err.text, "cannot write"));
+		CHECK(!strcmp(tree_read(&hosts[1], "/var/lib/paxos-failover/group"), "1\n"));
+	}
+}
+
+SCENARIO(a_host_that_is_no_member_is_not_drained)
+{
+	define();
+	REFUSED(1, "has no member 9", 3, "paxosctl failover drain 9");
+	FAILOVER("drain --off 9");
+}
+
 SCENARIO(a_service_returns_to_a_preferred_host_that_has_settled)
 {
 	define();
