@@ -210,6 +210,7 @@ void host_isolate(const struct host *host, int change);
 /* runbooks.c */
 /* systemctl reload, until it succeeds. */
 void node_reload(struct step *step, struct node *node);
+bool runbook_new_network(struct step *step);
 void cluster_reboot_in_turn(struct step *step);
 
 #endif

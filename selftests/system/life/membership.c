@@ -260,6 +260,7 @@ void node_leave(struct step *step, struct node *node)
 	service_stop(node);
 	if (tree_has(node->host, STATE, "*.wal") || !tree_has(node->host, STATE "/..", "1.removed-*"))
 		fail("host%u has left, but has a log, or no record of its removal", NUMBER(node));
+	reached("a host leaves");
 }
 
 bool runbook_leave(struct step *step)

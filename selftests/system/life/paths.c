@@ -26,7 +26,7 @@ static const struct path common[] = {
 	{ "an old member rejoins a new history" },
 	{ "old members boot after the confirmation" },
 	{ "agents found a cluster", "founds group" },
-	{ "a host leaves", "This host has left." },
+	{ "a host leaves" },
 	{ "a member sets its state aside", " starts over. " },
 	{ "that is interrupted, and resumed", "has given up its state" },
 	{ "a repair trims the log to fit", "to fit its disk, the repaired log" },

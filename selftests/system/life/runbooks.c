@@ -117,7 +117,7 @@ static bool runbook_new_address(struct step *step)
 	return true;
 }
 
-static bool runbook_new_network(struct step *step)
+bool runbook_new_network(struct step *step)
 {
 	struct node *node;
 

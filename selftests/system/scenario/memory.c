@@ -72,6 +72,26 @@ SCENARIO(it_returns_though_the_others_have_restarted)
 	check_fine();
 }
 
+/* The log still has the addresses of the former network. */
+SCENARIO(so_does_a_later_generation_after_all_hosts_have_moved)
+{
+	struct snapshot *snapshot;
+
+	hosts[3].revertible = true;
+	found(3, "");
+	node_rejoin(&calm, NODE(3));
+	check_fine();
+	runbook_new_network(&calm);
+	snapshot = node_snapshot(NODE(3));
+	ON(3, "paxosctl kv put later x");
+	task_sleep(2 * SECOND);
+	node_resume(NODE(3), snapshot, false);
+	NODE(3)->wounded = true;
+	NODE(3)->renewed = false;
+	UNTIL(NODE(3)->renewed || NODE(3)->refused);
+	CHECK(NODE(3)->renewed);
+}
+
 SCENARIO(but_after_a_silence_it_asks_for_a_person)
 {
 	revert_among_strangers(6 * SECOND);
