@@ -479,8 +479,9 @@ const struct command commands[] = {
 		.name = "level",
 		.operands = "",
 		.summary = "Show the members' builds",
-		.about = "Also shows the feature level that each build knows, and that of the group. The\n"
-			 "group's level rises by itself once all members know a higher one.",
+		.most = 1,
+		.about = "That is the version of each loaded module. Also shows the feature level that\n"
+			 "each build knows, and that of the group, which rises by itself.",
 		.options = timeout_options,
 		.run = run_level,
 	},

@@ -61,7 +61,8 @@ a_cron_job_that_always_fails_is_noticed() {
 	shell 1 "rm $RECORD.good"
 	refused 1 '/nowhere/one: .*No such file' backup --warn-after 30 -d /nowhere
 	dated 30 "$RECORD.limit"
-	refused 1 'No such file' backup --warn-after 30 -d /nowhere
+	refused 1 'whole hours' backup --warn-after 90m
+	refused 1 'No such file' backup --warn-after 30h -d /nowhere
 	warns 'enabled 30 h ago'
 	backup
 	until_true is_fine 1

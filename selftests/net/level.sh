@@ -34,6 +34,7 @@ then_the_level_rises_whatever_the_file_says() {
 it_neither_falls_nor_passes_the_build() {
 	on 1 nlsend reconfigure group=u32:1 timeout=u32:1000 level=u8:5 | grep 'cannot go back' >&2
 	on 1 nlsend reconfigure group=u32:1 timeout=u32:1000 level=u8:8 | grep 'levels up to 7' >&2
+	refused 1 'rises by itself' on 1 paxosctl level 7
 	on 1 paxosctl propose 'and goes on'
 }
 

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "archive.h"
+#include "base/config_lines.h"
 #include "base/whole_file.h"
 #include "member/backup_record.h"
 #include "member/config.h"
@@ -22,7 +23,7 @@ const struct option_spec backup_options[] = {
 	{ "directory", 'd', "DIRECTORY", "instead of " DIRECTORY },
 	{ "keep", 0, "H,D,W", "hourly, daily, weekly (default: 24,7,4)" },
 	{ "share", 0, "PERCENT", "of the free space, at most (default: 25)" },
-	{ "warn-after", 0, "HOURS", "have the agent warn of an older backup" },
+	{ "warn-after", 0, "TIME", "have the agent warn of an older backup" },
 	{ "timeout", 't', "TIME", "how long to wait for a quorum (default: 5s)" },
 	OPTION_END
 };
@@ -70,6 +71,21 @@ static int backup_take(struct archive *archive, uint32_t group, const char *name
 	return backup_note(archive->arguments, name, BACKUP_GOOD, slot);
 }
 
+/* A bare number counts hours here. */
+static int backup_limit(const struct arguments *arguments, uint64_t *hours)
+{
+	const char *text = argument(arguments, "warn-after");
+	const uint32_t hour = CONFIG_DAY / 24;
+	uint32_t ms;
+
+	if (!text || parse_number(text, 1, 10000, hours))
+		return EXIT_FINE;
+	if (config_time(text, false, hour, UINT32_MAX, &ms) || ms % hour)
+		return wrong(arguments, "--warn-after must be whole hours, such as 3h or 2d, not '%s'", text);
+	*hours = ms / hour;
+	return EXIT_FINE;
+}
+
 int run_backup(const struct arguments *arguments)
 {
 	const char *path = argument(arguments, "config"), *parent = argument(arguments, "directory");
@@ -83,7 +99,7 @@ int run_backup(const struct arguments *arguments)
 	if (!path)
 		return wrong(arguments, "--config is missing: give paxosd's configuration file");
 	if (backup_retention(arguments, &archive.retention) || argument_timeout(arguments, &timeout) ||
-	    argument_number(arguments, "warn-after", 1, 10000, &hours))
+	    backup_limit(arguments, &hours))
 		return EXIT_ERROR;
 	/* This comes first, so that the agent warns even if no run ever gets further. */
 	backup_name(name, path);

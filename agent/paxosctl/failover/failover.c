@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include "hosts.h"
 #include "paxosctl/cli/subcommands.h"
+#include "paxosctl/cli/view.h"
 #include "paxosctl/store/kv.h"
 #include "resource/placement.h"
 
@@ -75,6 +76,16 @@ static int find_host(struct store *store, const char *host, uint8_t *found)
 	/* This opens the local replica, which has the names, and brings it up to date. */
 	return store_call(store, &(struct paxos_request){ .op = PAXOS_OP_BARRIER }) ?:
 	       host_find(store->arguments, store->group, host, REPORT_MS, found);
+}
+
+/* After a mistyped id, the administrator would take down a host that was not drained. */
+static int check_member(struct store *store, uint8_t id)
+{
+	static struct group_state state;
+
+	return view_read(store->arguments, &store->group, &state) ?:
+	       members_find(&state, id) ? EXIT_FINE :
+	       wrong(store->arguments, "group %u has no member %u", store->group, id);
 }
 
 /* Set a field to the member id @value, or delete it if that is 0. */
@@ -238,6 +249,7 @@ int run_failover_drain(struct store *store)
 	int result;
 
 	result = find_host(store, store->arguments->operands[0], &id) ?:
+		 (off ? EXIT_FINE : check_member(store, id)) ?:
 		 set_field(store, PLACEMENT_ALL, "drain", id, off ? 0 : id) ?:
 		 store_call(store, &(struct paxos_request){
 			.op = PAXOS_OP_LIST,

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include "base/config_lines.h"
 #include "fence.h"
 #include "paxosctl/cli/print.h"
 #include "paxosctl/cli/subcommands.h"
@@ -81,13 +82,13 @@ static int report(const struct store *store, const struct fence_view *view)
 int run_maintenance(const struct arguments *arguments)
 {
 	const char *word = arguments->n_operands ? arguments->operands[0] : NULL;
-	const bool on = word && !strcmp(word, "on");
 	static struct fence_view view;
 	struct store store;
+	bool on = false;
 	uint64_t end;
 	int result;
 
-	if (word && !on && strcmp(word, "off"))
+	if (word && !config_bool(word, &on))
 		return wrong(arguments, "'%s': this must be on or off", word);
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;

@@ -59,6 +59,8 @@ int run_level(const struct arguments *arguments)
 	struct group_state state;
 	int result;
 
+	if (arguments->n_operands)
+		return wrong(arguments, "the level now rises by itself once all members know a higher one: give no number");
 	if (argument_timeout(arguments, &timeout))
 		return EXIT_ERROR;
 	result = view_read(arguments, &group, &state);

@@ -28,7 +28,7 @@ three_hosts_are_armed() {
 }
 
 in_maintenance_mode_the_switch_can_be_rebooted() {
-	refused 1 'on or off' on 1 paxosctl maintenance yes
+	refused 1 'on or off' on 1 paxosctl maintenance maybe
 	on 1 paxosctl kv limit 100
 	on 2 paxosctl maintenance on
 	on 1 paxosctl kv limit 64M
