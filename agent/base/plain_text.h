@@ -21,4 +21,14 @@ size_t plain_character(const char *text);
 /* Copy @text to @quote, with invisible characters as \xNN. */
 void plain_quote(char *quote, size_t size, const char *text);
 
+/* Copy @length bytes to @text as far as they fit, with ? for what is not printable ASCII. */
+static inline void plain_ascii(char *text, size_t size, const char *from, size_t length)
+{
+	size_t i;
+
+	for (i = 0; i < length && i < size - 1; i++)
+		text[i] = from[i] >= ' ' && from[i] <= '~' ? from[i] : '?';
+	text[i] = '\0';
+}
+
 #endif

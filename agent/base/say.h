@@ -83,5 +83,7 @@ void say_about(int level, struct say_about about, const char *format, ...);
 #define say_error(...)		say(LOG_ERR, __VA_ARGS__)
 #define say_warning(...)	say(LOG_WARNING, __VA_ARGS__)
 #define say_notice(...)		say(LOG_NOTICE, __VA_ARGS__)
+/* Say an error, and yield -1 for the caller to return. */
+#define say_failed(...)		(say_error(__VA_ARGS__), -1)
 
 #endif

@@ -17,4 +17,7 @@ static inline int wrong(char *error, size_t size, const char *format, ...)
 	return -1;
 }
 
+/* The same, but yields @result. */
+#define wrong_with(result, ...)	(wrong(__VA_ARGS__), (result))
+
 #endif

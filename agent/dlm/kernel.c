@@ -13,6 +13,7 @@
 #include <unistd.h>
 #include "base/child.h"
 #include "base/say.h"
+#include "base/wrong.h"
 #include "kernel.h"
 
 #define CONFIG	  "/sys/kernel/config"
@@ -65,8 +66,7 @@ static int put(const char *path, const char *format, ...)
 	va_end(args);
 	if (!write_bytes(path, text, n))
 		return 0;
-	say_error("cannot write '%s' to %s: %s", text, path, strerror(errno));
-	return -1;
+	return say_failed("cannot write '%s' to %s: %s", text, path, strerror(errno));
 }
 
 static ssize_t get(const char *path, char *text, size_t size)
@@ -87,16 +87,14 @@ static int make(const char *path)
 {
 	if (!mkdir(path, 0755) || errno == EEXIST)
 		return 0;
-	say_error("cannot make %s: %s", path, strerror(errno));
-	return -1;
+	return say_failed("cannot make %s: %s", path, strerror(errno));
 }
 
 static int drop(const char *path)
 {
 	if (!rmdir(path) || errno == ENOENT)
 		return 0;
-	say_error("cannot remove %s: %s", path, strerror(errno));
-	return -1;
+	return say_failed("cannot remove %s: %s", path, strerror(errno));
 }
 
 /* The next entry that is not hidden, or NULL. */
@@ -280,9 +278,8 @@ static int set(const char *name, const char *value, char *error, size_t size)
 		return 0;
 	if (!write_bytes(path, value, strlen(value)))
 		return 0;
-	snprintf(error, size, "cannot write '%s' to %s: %s", value, path,
-		 strerror(errno));
-	return -1;
+	return wrong(error, size, "cannot write '%s' to %s: %s", value, path,
+		     strerror(errno));
 }
 
 bool kernel_load(void)
@@ -302,16 +299,13 @@ int kernel_open(const char *cluster, char *error, size_t size)
 	char name[KERNEL_NAME_MAX + 1];
 
 	get(CLUSTER "/cluster_name", name, sizeof(name));
-	if (name[0] && strcmp(name, cluster) && !is_empty(LOCKSPACE)) {
-		snprintf(error, size, "lockspaces of cluster '%s' run on this host: unmount what uses them, or correct Cluster = %s",
-			 name, cluster);
-		return -1;
-	}
-	if (mkdir(CLUSTER, 0755) && errno != EEXIST) {
-		snprintf(error, size, "cannot make " CLUSTER ": %s",
-			 strerror(errno));
-		return -1;
-	}
+	if (name[0] && strcmp(name, cluster) && !is_empty(LOCKSPACE))
+		return wrong(error, size,
+			     "lockspaces of cluster '%s' run on this host: unmount what uses them, or correct Cluster = %s",
+			     name, cluster);
+	if (mkdir(CLUSTER, 0755) && errno != EEXIST)
+		return wrong(error, size, "cannot make " CLUSTER ": %s",
+			     strerror(errno));
 	return clear_hosts(error, size) ||
 	       set("cluster_name", cluster, error, size) ||
 	       set("recover_callbacks", "1", error, size) ||
@@ -339,10 +333,9 @@ static int put_address(const char *host, const union address *address)
 	snprintf(path, sizeof(path), "%s/addr", host);
 	if (!write_bytes(path, &storage, sizeof(storage)) || errno == EEXIST)
 		return 0;
-	say_error("cannot tell the kernel's DLM that %s is at %s: %s",
-		  strrchr(host, '/') + 1, address_name(address, name),
-		  strerror(errno));
-	return -1;
+	return say_failed("cannot tell the kernel's DLM that %s is at %s: %s",
+			  strrchr(host, '/') + 1, address_name(address, name),
+			  strerror(errno));
 }
 
 int kernel_host(uint8_t id, uint64_t life, const union address *address,

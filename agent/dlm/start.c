@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/say.h"
 #include "base/whole_file.h"
+#include "base/wrong.h"
 #include "hypervisor.h"
 #include "kernel.h"
 #include "lockspaces.h"
@@ -74,11 +75,10 @@ static int find_group(struct dlm *dlm, char *error, size_t size)
 		return EXIT_FAILURE;
 	}
 	if (!dlm->members.self ||
-	    !dlm->members.addresses[dlm->members.self].any.sa_family) {
-		snprintf(error, size, "this host is not a member of group %" PRIu32 " yet",
-			 group);
-		return EXIT_FAILURE;
-	}
+	    !dlm->members.addresses[dlm->members.self].any.sa_family)
+		return wrong_with(EXIT_FAILURE, error, size,
+				  "this host is not a member of group %" PRIu32 " yet",
+				  group);
 	dlm->instance = dlm->members.instance;
 	say_of(group, dlm->members.self);
 	return 0;
@@ -187,10 +187,9 @@ static int compare_cluster(void *context, const struct store_pair *pair)
 	    (pair->length == strlen(name) &&
 	     !memcmp(pair->value, name, pair->length)))
 		return 0;
-	snprintf(clusters->error, clusters->size,
-		 "Cluster = %s, but host %.3s has Cluster = %.*s: it must be the same on all hosts, and the name given to mkfs.gfs2 -t",
-		 name, host, (int)pair->length, (const char *)pair->value);
-	return -EXDEV;
+	return wrong_with(-EXDEV, clusters->error, clusters->size,
+			  "Cluster = %s, but host %.3s has Cluster = %.*s: it must be the same on all hosts, and the name given to mkfs.gfs2 -t",
+			  name, host, (int)pair->length, (const char *)pair->value);
 }
 
 int start_say_cluster(struct dlm *dlm)
@@ -268,18 +267,16 @@ static int choose_role(struct dlm *dlm, char *error, size_t size)
 {
 	const bool other = other_controller(), named = dlm->settings.cluster[0];
 
-	if (named && other) {
-		snprintf(error, size, "dlm_controld runs on this host, and the kernel's DLM can have one controller: systemctl disable --now dlm, and whatever starts it");
-		return EXIT_REFUSES;
-	}
+	if (named && other)
+		return wrong_with(EXIT_REFUSES, error, size,
+				  "dlm_controld runs on this host, and the kernel's DLM can have one controller: systemctl disable --now dlm, and whatever starts it");
 	dlm->serves = named && kernel_load();
 	if (dlm->serves || other || !kernel_in_use())
 		return 0;
 	/* they rely on this host being armed */
-	snprintf(error, size, "lockspaces run on this host, but %s", named ?
-		 "/sys/kernel/config/dlm is missing: mount configfs" :
-		 "there is no Cluster = NAME, the name given to mkfs.gfs2 -t NAME:FILESYSTEM");
-	return EXIT_REFUSES;
+	return wrong_with(EXIT_REFUSES, error, size, "lockspaces run on this host, but %s", named ?
+			  "/sys/kernel/config/dlm is missing: mount configfs" :
+			  "there is no Cluster = NAME, the name given to mkfs.gfs2 -t NAME:FILESYSTEM");
 }
 
 /* Everything that was done before is skipped: some of it may have had to wait. */

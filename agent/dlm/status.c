@@ -7,6 +7,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 #include "base/clock.h"
+#include "base/wrong.h"
 #include "kernel.h"
 #include "members.h"
 #include "status.h"
@@ -171,10 +172,8 @@ int status_start(struct status *status, uint32_t group, const char *metrics,
 	};
 	pthread_mutex_init(&status->asking, NULL);
 	pthread_mutex_init(&status->lock, NULL);
-	if (netlink_open(&status->netlink)) {
-		snprintf(error, size, "%s", status->netlink.error);
-		return -1;
-	}
+	if (netlink_open(&status->netlink))
+		return wrong(error, size, "%s", status->netlink.error);
 	status->stop = eventfd(0, EFD_CLOEXEC);
 	status->listener = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC |
 				  SOCK_NONBLOCK, 0);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include <linux/paxos_keys.h>
 #include "base/say.h"
+#include "base/wrong.h"
 #include "fence/lease.h"
 #include "fence/takeover.h"
 #include "fence/thread.h"
@@ -93,10 +94,8 @@ static int check_former(struct fence *fence, struct former *former, char *error,
 	struct store *store = &fence->calls;
 	const int result = store_list(store, FENCE_HOST_KEYS, true, find_former, former);
 
-	if (result) {
-		snprintf(error, size, "cannot use the store: %s", store->error);
-		return result;
-	}
+	if (result)
+		return wrong_with(result, error, size, "cannot use the store: %s", store->error);
 	if (!former->lease || former->host.life == fence->self.life ||
 	    !strcmp(former->host.name, fence->self.name))
 		return 0;
@@ -169,8 +168,7 @@ static int check_settings(struct fence *fence, char *error, size_t size)
 		fence->self.lease_ms = state.ttl;
 	} else if (!watchdog_exists(named ?: WATCHDOG_DEVICE, fence->absent,
 				    sizeof(fence->absent)) && named) {
-		snprintf(error, size, "%s", fence->absent);
-		return -EINVAL;
+		return wrong_with(-EINVAL, error, size, "%s", fence->absent);
 	}
 	return proof_is_missing(fence, error, size) ? -EINVAL : 0;
 }
@@ -257,10 +255,9 @@ static int choose_life(struct fence *fence, char *error, size_t size)
 	struct inert inert;
 	int result = lease_state(store, &state);
 
-	if (result) {
-		snprintf(error, size, "cannot see this host's lease: %s", store->error);
-		return result;
-	}
+	if (result)
+		return wrong_with(result, error, size, "cannot see this host's lease: %s",
+				  store->error);
 	result = roster_read_inert(&inert, store, !state.armed) ?:
 		 store_list(store, PAXOS_KEYS_FENCE, false, find_former, &former);
 	if (result)
@@ -284,11 +281,9 @@ static int hold(struct fence *fence, char *error, size_t size)
 	struct lease_state state;
 	int result = lease_state(store, &state);
 
-	if (result) {
-		snprintf(error, size, "cannot see this host's lease: %s",
-			 store->error);
-		return result;
-	}
+	if (result)
+		return wrong_with(result, error, size, "cannot see this host's lease: %s",
+				  store->error);
 	if (state.armed) {
 		/* locks depend on it: go on with what the last daemon has left */
 		fence->lease = state.lease;
@@ -307,10 +302,8 @@ static int hold(struct fence *fence, char *error, size_t size)
 			    store->error);
 		return 0;
 	}
-	if (result) {
-		snprintf(error, size, "cannot use the store: %s", store->error);
-		return result;
-	}
+	if (result)
+		return wrong_with(result, error, size, "cannot use the store: %s", store->error);
 	if (!state.armed && proof_is_missing(fence, error, size)) {
 		clear(fence);
 		return -EINVAL;
@@ -404,12 +397,10 @@ static int open_all(struct fence *fence, char *error, size_t size)
 		 store_watch(&fence->store, PAXOS_KEYS_ARM) ?:
 		 store_watch(&fence->store, INERT_KEYS) ?:
 		 store_watch(&fence->store, PAXOS_KEYS_MAINTENANCE);
-	if (result) {
-		snprintf(error, size, "cannot use the store of group %" PRIu32 ": %s",
-			 group, *fence->calls.error ? fence->calls.error :
-						      fence->store.error);
-		return result;
-	}
+	if (result)
+		return wrong_with(result, error, size,
+				  "cannot use the store of group %" PRIu32 ": %s", group,
+				  *fence->calls.error ? fence->calls.error : fence->store.error);
 	if (timeout > CALL_MS_MAX)
 		timeout = CALL_MS_MAX;
 	paxos_client_set_timeout(fence->calls.client, timeout);
@@ -424,11 +415,10 @@ int fence_start(struct fence **to, const struct fence_settings *settings,
 	int result;
 
 	*error = '\0';
-	if (settings->lease_ms < FENCE_LEASE_MIN) {
-		snprintf(error, size, "Lease = %gs is too short: it must outlast the election of a new leader: set %ds at least",
-			 settings->lease_ms / 1000.0, FENCE_LEASE_MIN / 1000);
-		return -EINVAL;
-	}
+	if (settings->lease_ms < FENCE_LEASE_MIN)
+		return wrong_with(-EINVAL, error, size,
+				  "Lease = %gs is too short: it must outlast the election of a new leader: set %ds at least",
+				  settings->lease_ms / 1000.0, FENCE_LEASE_MIN / 1000);
 	fence = calloc(1, sizeof(*fence));
 	if (!fence)
 		return -ENOMEM;

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <linux/paxos_keys.h>
 #include "base/say.h"
+#include "base/wrong.h"
 #include "fence/lease.h"
 #include "fence/thread.h"
 
@@ -81,19 +82,16 @@ int settle_keys(struct fence *fence, struct store *store)
 	if (result || (host.same && record.same && !fence->unsure))
 		return result;
 	/* The others take an armed host without this key for dead, and may act. */
-	if (fence->recorded && !host.mod) {
-		snprintf(store->error, sizeof(store->error), "%s is gone",
-			 host_key);
-		return -EKEYEXPIRED;
-	}
+	if (fence->recorded && !host.mod)
+		return wrong_with(-EKEYEXPIRED, store->error, sizeof(store->error), "%s is gone",
+				  host_key);
 	unchanged.mod = host.mod;
 	result = store_txn(store, &unchanged, 1, changes, 2);
 	fence->unsure = result != 1;
 	if (result)
 		return result < 0 ? result : 0;
-	snprintf(store->error, sizeof(store->error),
-		 "%s was changed meanwhile", host_key);
-	return -EAGAIN;
+	return wrong_with(-EAGAIN, store->error, sizeof(store->error),
+			  "%s was changed meanwhile", host_key);
 }
 
 /* --- Lease ------------------------------------------------------------------ */

@@ -14,6 +14,7 @@
 #include "base/daemon.h"
 #include "base/say.h"
 #include "base/whole_file.h"
+#include "base/wrong.h"
 #include "service_group.h"
 
 /**
@@ -180,26 +181,21 @@ int service_group(struct netlink *netlink, const char *config, uint32_t *group, 
 	if (!groups.recorded)
 		groups_add_configured(&groups, directory);
 	netlink_begin_all(netlink, PAXOS_CMD_GROUP_GET);
-	if (netlink_ask(netlink, groups_add_running, &groups)) {
-		snprintf(error, size, "cannot list the groups: %s", netlink->error);
-		return EXIT_FAILURE;
-	}
-	if (groups.ids[1]) {
-		snprintf(error, size,
-			 "this host has groups %" PRIu32 " and %" PRIu32 " (in %s and %s): choose one with Group = ID in %s",
-			 groups.ids[0], groups.ids[1], groups.places[0], groups.places[1], config);
-		return EXIT_REFUSES;
-	}
-	if (!groups.runs && groups.recorded) {
-		snprintf(error, size,
-			 "there is no group %" PRIu32 " on this host: is paxosd started? To use another group, set Group = ID, or delete %s",
-			 groups.recorded, path);
-		return EXIT_FAILURE;
-	}
-	if (!groups.runs) {
-		snprintf(error, size, "there is no group on this host: is paxosd started?");
-		return EXIT_FAILURE;
-	}
+	if (netlink_ask(netlink, groups_add_running, &groups))
+		return wrong_with(EXIT_FAILURE, error, size, "cannot list the groups: %s",
+				  netlink->error);
+	if (groups.ids[1])
+		return wrong_with(EXIT_REFUSES, error, size,
+				  "this host has groups %" PRIu32 " and %" PRIu32 " (in %s and %s): choose one with Group = ID in %s",
+				  groups.ids[0], groups.ids[1], groups.places[0],
+				  groups.places[1], config);
+	if (!groups.runs && groups.recorded)
+		return wrong_with(EXIT_FAILURE, error, size,
+				  "there is no group %" PRIu32 " on this host: is paxosd started? To use another group, set Group = ID, or delete %s",
+				  groups.recorded, path);
+	if (!groups.runs)
+		return wrong_with(EXIT_FAILURE, error, size,
+				  "there is no group on this host: is paxosd started?");
 	if (*path && !groups.recorded)
 		choice_write(path, groups.ids[0]);
 	*group = groups.ids[0];

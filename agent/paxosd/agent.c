@@ -43,8 +43,7 @@ int agent_open(void)
 	    agent.reload >= 0 && agent.reloaded >= 0 && process.stop >= 0 &&
 	    process.failed >= 0 && !quiet_open() && !repair_open())
 		return 0;
-	say_error("cannot create file descriptors: %s", strerror(errno));
-	return -1;
+	return say_failed("cannot create file descriptors: %s", strerror(errno));
 }
 
 /* Wait for a signal that ends the agent, or for a thread that fails. True: for a repair. */

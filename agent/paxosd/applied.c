@@ -81,10 +81,9 @@ int applied_force(void)
 	process.filed = process.config;
 	error = applied_write(FORCED);
 	/* Without a group or a record, a start takes the file anyway. */
-	if (error && error != ENOENT) {
-		say_error("cannot record the settings in " RUNTIME_DIRECTORY ": %s", strerror(error));
-		return -1;
-	}
+	if (error && error != ENOENT)
+		return say_failed("cannot record the settings in " RUNTIME_DIRECTORY ": %s",
+				  strerror(error));
 	say_notice("the next start takes %s as it is now. If that cuts this member off while the host is armed, the host is reset",
 		   agent.path);
 	return 0;

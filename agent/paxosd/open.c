@@ -69,19 +69,15 @@ int open_directory(void)
 		open_explain_no_log();
 		return agent_refuse();
 	}
-	if (open_state(error, sizeof(error))) {
-		say_error("%s", error);
-		return -1;
-	}
+	if (open_state(error, sizeof(error)))
+		return say_failed("%s", error);
 	if (state_check_staging(directory, error, sizeof(error))) {
 		say_error("%s", error);
 		return agent_refuse();
 	}
-	if (swap_resume(storage.state.directory)) {
-		say_error("%s: cannot complete an interrupted repair: %s",
-			  process.config.state_directory, strerror(errno));
-		return -1;
-	}
+	if (swap_resume(storage.state.directory))
+		return say_failed("%s: cannot complete an interrupted repair: %s",
+				  process.config.state_directory, strerror(errno));
 	open_wal();
 	return 0;
 }
@@ -119,9 +115,8 @@ int open_log(void)
 	storage.wal.whole = true;
 	if (!state_has(&storage.state, EVIDENCE_REASON) || !state_has(&storage.state, EVIDENCE_STAGING))
 		return open_segments();
-	say_error("%s: this member has begun to set its log aside: use another member",
-		  process.config.state_directory);
-	return -1;
+	return say_failed("%s: this member has begun to set its log aside: use another member",
+			  process.config.state_directory);
 }
 
 static bool kernel_has_started(void)

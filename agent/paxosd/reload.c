@@ -215,17 +215,13 @@ int reload_request(const char *path, const char *pid_text)
 	uint64_t pid;
 	int result;
 
-	if (!config_number(pid_text, INT32_MAX, &pid) || !pid) {
-		say_error("'%s' is not a process id", pid_text);
-		return -1;
-	}
+	if (!config_number(pid_text, INT32_MAX, &pid) || !pid)
+		return say_failed("'%s' is not a process id", pid_text);
 	result = control_ask_reload(pid, &verdict, error, sizeof(error));
 	if (result == -ECONNREFUSED)
 		result = request_by_signal(path, pid, error, sizeof(error));
-	if (result || verdict.failed) {
-		say_error("%s", result ? error : verdict.text);
-		return -1;
-	}
+	if (result || verdict.failed)
+		return say_failed("%s", result ? error : verdict.text);
 	if (verdict.text[0])
 		say_warning("%s", verdict.text);
 	return 0;

@@ -42,18 +42,14 @@ int succession_open(void)
 	wake = eventfd(0, EFD_CLOEXEC);
 	if (wake >= 0)
 		return succeeded_load();
-	say_error("cannot create file descriptors: %s", strerror(errno));
-	return -1;
+	return say_failed("cannot create file descriptors: %s", strerror(errno));
 }
 
 /* True: @heartbeat has come from @from before @end. Notices are handled on the way. */
 static bool succession_hear(uint64_t end, struct heartbeat *heartbeat, union address *from)
 {
-	struct heartbeat_filter filter = {
-		.group = process.config.group,
-		.self = process.config.self,
-		.members = ~0ULL,
-	};
+	struct heartbeat_filter filter =
+		heartbeat_any_member(process.config.group, process.config.self);
 	struct pollfd event = { .fd = transport.heart_socket, .events = POLLIN };
 	uint64_t now;
 	int reason;

@@ -66,10 +66,8 @@ int threads_start(void)
 		if (table[i].conditions & ~met)
 			continue;
 		error = pthread_create(&agent.threads[i], NULL, table[i].run, NULL);
-		if (error) {
-			agent_fail("cannot start a thread: %s", strerror(error));
-			return -1;
-		}
+		if (error)
+			return agent_fail("cannot start a thread: %s", strerror(error));
 		started[i] = true;
 	}
 	return 0;

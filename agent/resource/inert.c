@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
 #include <stdlib.h>
+#include "base/plain_text.h"
 #include "inert.h"
 
 static const char *const reasons[] = {
@@ -14,21 +15,11 @@ static bool begins(const struct paxos_pair *pair, const char *prefix)
 	return !strncmp(pair->key.at, prefix, strlen(prefix));
 }
 
-static void copy_printable(char text[INERT_TEXT], struct paxos_bytes bytes)
-{
-	const char *from = bytes.at;
-	size_t i;
-
-	for (i = 0; i < bytes.length && i < INERT_TEXT - 1; i++)
-		text[i] = from[i] >= ' ' && from[i] <= '~' ? from[i] : '?';
-	text[i] = '\0';
-}
-
 static void inert_take(struct inert *inert, const struct paxos_pair *pair)
 {
 	char value[INERT_TEXT];
 
-	copy_printable(value, pair->value);
+	plain_ascii(value, sizeof(value), pair->value.at, pair->value.length);
 	if (!strcmp(pair->key.at, PAXOS_KEYS_INERT)) {
 		inert->mod = pair->mod;
 		inert->cause = !strcmp(value, PAXOS_KEYS_COPY) ? INERT_COPY :

@@ -2,6 +2,7 @@
 /* The format of the keys that placement.h lists. Unknown fields and words are skipped. */
 #include <stdio.h>
 #include <stdlib.h>
+#include "base/plain_text.h"
 #include "placement.h"
 
 const char *const role_names[ROLES] = {
@@ -37,16 +38,6 @@ void placement_write_report(char text[PLACEMENT_LINE], const struct host_report 
 		 *report->name ? report->name : "-", report->trouble);
 }
 
-static void copy_printable(char *text, size_t size, struct paxos_bytes bytes)
-{
-	const char *from = bytes.at;
-	size_t i;
-
-	for (i = 0; i < bytes.length && i < size - 1; i++)
-		text[i] = from[i] >= ' ' && from[i] <= '~' ? from[i] : '?';
-	text[i] = '\0';
-}
-
 static void parse_report(struct host_report *report, const char *text)
 {
 	const char *trouble = strstr(text, " trouble=");
@@ -76,7 +67,7 @@ static void take_field(struct placement *placement, const char *field, uint8_t i
 	struct placement_host *host = &placement->hosts[id];
 	char value[PLACEMENT_LINE], *check;
 
-	copy_printable(value, sizeof(value), pair->value);
+	plain_ascii(value, sizeof(value), pair->value.at, pair->value.length);
 	/* 1.6 stored a check's output, and a failure stays on record. */
 	check = strstr(value, PLACEMENT_CHECK ":");
 	if (check)
@@ -116,7 +107,7 @@ static int split_key(const struct paxos_pair *pair, char name[PLACEMENT_NAME], c
 {
 	char key[PLACEMENT_KEY], id[4];
 
-	copy_printable(key, sizeof(key), pair->key);
+	plain_ascii(key, sizeof(key), pair->key.at, pair->key.length);
 	if (!paxos_keys_owner(pair->key.at, pair->key.length, 0) ||
 	    sscanf(key, PLACEMENT_KEYS "%71[^/]/%15[^/]/%3s", name, field, id) != 3)
 		return -1;

@@ -35,12 +35,10 @@ int heart_open(void)
 
 	transport.heart_place = self->heartbeat;
 	transport.heart_socket = heart_listen(&self->heartbeat, LINK_FIRST, -1);
-	if (transport.heart_socket < 0) {
-		say_error("cannot bind %s for heartbeats: %s",
-			  address_name(&self->heartbeat, name),
-			  strerror(errno));
-		return -1;
-	}
+	if (transport.heart_socket < 0)
+		return say_failed("cannot bind %s for heartbeats: %s",
+				  address_name(&self->heartbeat, name),
+				  strerror(errno));
 	/* If another process has that name, this is no reason to stay mute. */
 	if (control_open(process.config.group))
 		say_warning("paxosctl cannot reach this agent: %s",
@@ -366,8 +364,7 @@ static int open_socket(struct netlink *netlink)
 {
 	if (!netlink_open(netlink))
 		return 0;
-	agent_fail("%s", netlink->error);
-	return -1;
+	return agent_fail("%s", netlink->error);
 }
 
 static int prepare(struct heart *heart)
@@ -382,10 +379,8 @@ static int prepare(struct heart *heart)
 	take_keys(heart);
 	heart->timer = timerfd_create(CLOCK_MONOTONIC,
 				      TFD_CLOEXEC | TFD_NONBLOCK);
-	if (heart->timer < 0) {
-		agent_fail("cannot create a timer: %s", strerror(errno));
-		return -1;
-	}
+	if (heart->timer < 0)
+		return agent_fail("cannot create a timer: %s", strerror(errno));
 	if (election_driver_open(&heart->driver) ||
 	    open_socket(&heart->replacement.netlink) || open_socket(&heart->level.netlink))
 		return -1;

@@ -43,9 +43,8 @@ static int leave_look(struct group_state *state)
 		say_error("cannot read the state of group %u: %s", config->group, netlink->error);
 		return -1;
 	} else if (memcmp(state->cluster, config->cluster, sizeof(state->cluster))) {
-		say_error("group %u on this host has another Cluster than %s: use its current file",
-			  config->group, agent.path);
-		return -1;
+		return say_failed("group %u on this host has another Cluster than %s: use its current file",
+				  config->group, agent.path);
 	}
 	return 0;
 }
@@ -124,11 +123,9 @@ static int leave_withdraw(struct group_state *state, uint8_t self, bool has_log)
 			say_notice("this host has no log, so it removes no member. If paxosctl member list on another host still shows this one, remove it there");
 			return 0;
 		}
-		if (found && state->state != PAXOS_NL_STATE_RUNNING) {
-			say_error("member %u is still in the group, but does not run on this host. Start its agent, and repeat this command",
-				  self);
-			return -1;
-		}
+		if (found && state->state != PAXOS_NL_STATE_RUNNING)
+			return say_failed("member %u is still in the group, but does not run on this host. Start its agent, and repeat this command",
+					  self);
 		request.leader = state->leader;
 		if (leave_is_member(state) && (found || state->leader == self))
 			relay_ask(&process.config, &request, &answer);
@@ -159,16 +156,13 @@ static int leave_clean_up(struct group_state *group, char name[FORMER_NAME_SIZE]
 		locked = !state_open(state, directory, error, sizeof(error));
 		if (leave_look(group))
 			return -1;
-		if (group->self && group_del(&netlinks.attached, process.config.group)) {
-			say_error("cannot delete group %u: %s", process.config.group, netlinks.attached.error);
-			return -1;
-		}
+		if (group->self && group_del(&netlinks.attached, process.config.group))
+			return say_failed("cannot delete group %u: %s",
+					  process.config.group, netlinks.attached.error);
 		if (locked)
 			break;
-		if (agent_now() > end) {
-			say_error("%s. Stop the agent, and repeat this command", error);
-			return -1;
-		}
+		if (agent_now() > end)
+			return say_failed("%s. Stop the agent, and repeat this command", error);
 	}
 	if (!evidence_begin(state, REASON) && !former_set_aside(state, EVIDENCE_REASON, name) &&
 	    !evidence_cancel(state))
@@ -198,10 +192,8 @@ int leave(const struct request *request)
 	begun = state->directory >= 0 && state_has(state, EVIDENCE_REASON);
 	has_log = state->directory >= 0 && !begun && wal_found(state->directory);
 	/* A wrong StateDirectory must not have its files moved. */
-	if (!begun && !has_log && state_prepare(config->state_directory, error, sizeof(error))) {
-		say_error("%s", error);
-		return -1;
-	}
+	if (!begun && !has_log && state_prepare(config->state_directory, error, sizeof(error)))
+		return say_failed("%s", error);
 	/* A cluster that has been succeeded has no leader to ask. */
 	ended = state->directory >= 0 && !succeeded_load() && succeeded_stage() == SUCCEEDED_STOPPED;
 	if ((!ended && leave_withdraw(&group, config->self, has_log)) || removal_record(config) ||

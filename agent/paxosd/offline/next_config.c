@@ -41,10 +41,8 @@ int next_config_open(const char *path)
 
 	agent.path = path;
 	if (config_read(&former_config, path, error, sizeof(error)) &&
-	    config_read_offline(&former_config, path, error, sizeof(error))) {
-		say_error("%s", error);
-		return -1;
-	}
+	    config_read_offline(&former_config, path, error, sizeof(error)))
+		return say_failed("%s", error);
 	process.config = former_config;
 	return 0;
 }
@@ -61,11 +59,9 @@ static int hosts_parse(struct rewrite *rewrite, char *hosts)
 		if (strchr(item, '=') && !config_number(strsep(&item, "="), PAXOS_NL_MEMBERS_MAX, &id))
 			id = 0;
 		if (!config_member(&former_config, id) || rewrite->addresses[id] || !*item ||
-		    strpbrk(item, "\r\n")) {
-			say_error("--hosts must give one address for each member of %s that stays, as in 10.0.0.1,10.0.0.2 or 2=10.0.0.2",
-				  agent.path);
-			return -1;
-		}
+		    strpbrk(item, "\r\n"))
+			return say_failed("--hosts must give one address for each member of %s that stays, as in 10.0.0.1,10.0.0.2 or 2=10.0.0.2",
+					  agent.path);
 		rewrite->addresses[id] = item;
 	}
 	return 0;

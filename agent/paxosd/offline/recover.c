@@ -102,11 +102,7 @@ static int listen_for_others(struct recovery *recovery)
 {
 	const struct config *config = &process.config;
 	const uint64_t time = (LISTEN_MS + 3 * config->interval) * NS_PER_MS;
-	struct heartbeat_filter filter = {
-		.group = config->group,
-		.self = config->self,
-		.members = ~0ULL,
-	};
+	struct heartbeat_filter filter = heartbeat_any_member(config->group, config->self);
 	struct pollfd event = { .fd = transport.heart_socket, .events = POLLIN };
 
 	keys_filter(config, &filter);
@@ -120,9 +116,8 @@ static int listen_for_others(struct recovery *recovery)
 	if (!group_get(&netlinks.attached, config->group, &recovery->state) &&
 	    !kernel_learn_get(&netlinks.attached, config->group, &recovery->known))
 		return 0;
-	say_error("cannot read the state of group %u: %s", config->group,
-		  netlinks.attached.error);
-	return -1;
+	return say_failed("cannot read the state of group %u: %s", config->group,
+			  netlinks.attached.error);
 }
 
 /* Refuse if another member is heard, whatever a person says. */
@@ -146,11 +141,10 @@ static int check_silence(const struct recovery *recovery)
 	}
 	if (!kernels && !agents)
 		return 0;
-	say_error("other members are heard (kernels: %s; agents: %s): while one of them is running the cluster is not lost, and recovery would split it in two. Bring the quorum back; or switch these hosts off, or on each of them stop paxosd and run paxosctl group del %u. Nothing was changed",
-		  kernels ? members_names(kernels, first) : "none",
-		  agents ? members_names(agents, second) : "none",
-		  config->group);
-	return -1;
+	return say_failed("other members are heard (kernels: %s; agents: %s): while one of them is running the cluster is not lost, and recovery would split it in two. Bring the quorum back; or switch these hosts off, or on each of them stop paxosd and run paxosctl group del %u. Nothing was changed",
+			  kernels ? members_names(kernels, first) : "none",
+			  agents ? members_names(agents, second) : "none",
+			  config->group);
 }
 
 static int add_record(void *context, const struct record *record)
@@ -174,18 +168,15 @@ static int drain(struct recovery *recovery)
 		error = group_records(&netlinks.attached, add_record, wal);
 		if (error && error != -EAGAIN && error != -ENOBUFS)
 			break;
-		if (wal_commit(wal)) {
-			say_error("%s", wal->error);
-			return -1;
-		}
+		if (wal_commit(wal))
+			return say_failed("%s", wal->error);
 	}
 	if (wal->end.lsn >= recovery->state.lsn)
 		return 0;
-	say_error("the kernel did not provide records %" PRIu64 " to %" PRIu64
-		  ", which are not on the disk: %s", wal->end.lsn + 1,
-		  recovery->state.lsn,
-		  wal->error[0] ? wal->error : netlinks.attached.error);
-	return -1;
+	return say_failed("the kernel did not provide records %" PRIu64 " to %" PRIu64
+			  ", which are not on the disk: %s", wal->end.lsn + 1,
+			  recovery->state.lsn,
+			  wal->error[0] ? wal->error : netlinks.attached.error);
 }
 
 static void first_configuration(struct configuration *first)
@@ -249,15 +240,11 @@ static int examine(struct recovery *recovery)
 	const char *why;
 
 	first_configuration(&first);
-	if (recover_log_init(&recovery->survivor, config->self, &first)) {
-		say_error("out of memory");
-		return -1;
-	}
-	if (wal_replay(&storage.wal, recover_log_add, &recovery->survivor)) {
-		say_error("%s", storage.wal.error[0] ? storage.wal.error :
-						      "out of memory");
-		return -1;
-	}
+	if (recover_log_init(&recovery->survivor, config->self, &first))
+		return say_failed("out of memory");
+	if (wal_replay(&storage.wal, recover_log_add, &recovery->survivor))
+		return say_failed("%s", storage.wal.error[0] ? storage.wal.error :
+							      "out of memory");
 	newest = salvage_snapshot(1);
 	recovery->snapshot = newest;
 	/* A snapshot may be ahead of the log, and be the only one. What it holds is chosen. */
@@ -274,9 +261,8 @@ static int examine(struct recovery *recovery)
 		why = "its log ends while another generation has its id. Recover another member";
 	if (!why)
 		return 0;
-	say_error("member %u of group %u cannot be recovered: %s",
-		  config->self, config->group, why);
-	return -1;
+	return say_failed("member %u of group %u cannot be recovered: %s",
+			  config->self, config->group, why);
 }
 
 static uint64_t former_members(const struct recovery *recovery)
@@ -503,18 +489,14 @@ static int carry_out(struct recovery *recovery, struct wal_recovery *done)
 	keep_former(recovery);
 	if (inherit_snapshot(recovery->snapshot) || gap_order(!recovery->request->no_gap))
 		return -1;
-	if (group_del(&netlinks.attached, config->group)) {
-		say_error("cannot delete group %u in the kernel: %s. Nothing was changed",
-			  config->group, netlinks.attached.error);
-		return -1;
-	}
+	if (group_del(&netlinks.attached, config->group))
+		return say_failed("cannot delete group %u in the kernel: %s. Nothing was changed",
+				  config->group, netlinks.attached.error);
 	recovery->restored = false;
 	if (wal_recover(wal, done, recovery->records.records,
-			recovery->records.n)) {
-		say_error("%s. The log is unchanged, unless paxosctl recover says otherwise when it is run again",
-			  wal->error);
-		return -1;
-	}
+			recovery->records.n))
+		return say_failed("%s. The log is unchanged, unless paxosctl recover says otherwise when it is run again",
+				  wal->error);
 	if (salvage_commit())
 		return -1;
 	write_down(recovery, done);
@@ -550,22 +532,16 @@ static int prepare(struct recovery *recovery)
 {
 	const struct request *request = recovery->request;
 
-	if (request->compact && request->no_gap) {
-		say_error("--compact cannot be combined with --no-gap");
-		return -1;
-	}
-	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY) {
-		say_error("with Durability = memory there is no log to recover. Start over: paxosd setup, with another Cluster and an empty StateDirectory");
-		return -1;
-	}
+	if (request->compact && request->no_gap)
+		return say_failed("--compact cannot be combined with --no-gap");
+	if (process.config.durability == PAXOS_NL_DURABILITY_MEMORY)
+		return say_failed("with Durability = memory there is no log to recover. Start over: paxosd setup, with another Cluster and an empty StateDirectory");
 	randombytes_buf(recovery->cluster, sizeof(recovery->cluster));
 	if (next_config_draft(request, recovery->cluster) || switch_check(request))
 		return -1;
 	/* Listening comes too late if this stops the agent, or deletes the group. */
-	if ((unit_exists() || request->hosts) && switch_part()) {
-		say_error("this host hears a quorum, so the cluster is not lost, and recovery would split it in two. Nothing was changed");
-		return -1;
-	}
+	if ((unit_exists() || request->hosts) && switch_part())
+		return say_failed("this host hears a quorum, so the cluster is not lost, and recovery would split it in two. Nothing was changed");
 	if (unit_stop())
 		return -1;
 	memcpy(process.config.cluster, former_config.cluster, PAXOS_CLUSTER_SIZE);
@@ -600,10 +576,9 @@ static int finish(const struct recovery *recovery, const struct wal_recovery *do
 {
 	if (membership.generation_lost && generation_rewrite())
 		return -1;
-	if (evidence_cancel(&storage.state)) {
-		say_error("cannot remove %s/" EVIDENCE_REASON ": %s", storage.wal.path, strerror(errno));
-		return -1;
-	}
+	if (evidence_cancel(&storage.state))
+		return say_failed("cannot remove %s/" EVIDENCE_REASON ": %s",
+				  storage.wal.path, strerror(errno));
 	return next_config_draft(recovery->request, done->cluster) ?:
 	       switch_record(how_of(recovery), done) ?: next_config_commit();
 }

@@ -39,17 +39,15 @@ static int cluster_parse(uint8_t cluster[PAXOS_CLUSTER_SIZE], const char *text)
 	if (!sodium_hex2bin(cluster, PAXOS_CLUSTER_SIZE, text, strlen(text), NULL, &length, NULL) &&
 	    length == PAXOS_CLUSTER_SIZE)
 		return 0;
-	say_error("'%s' is not a cluster's id: that has 32 hexadecimal digits, as paxosctl snapshot restore or recover has printed it",
-		  text);
-	return -1;
+	return say_failed("'%s' is not a cluster's id: that has 32 hexadecimal digits, as paxosctl snapshot restore or recover has printed it",
+			  text);
 }
 
 static int check_spare(void)
 {
 	if (switch_part() != PART_NEEDED)
 		return 0;
-	say_error("the other voters have no quorum without this host, so they cannot admit it again: first bring back those that are down. Nothing was changed");
-	return -1;
+	return say_failed("the other voters have no quorum without this host, so they cannot admit it again: first bring back those that are down. Nothing was changed");
 }
 
 /* A mistyped id must not even stop the agent. The first host may still be reading its log. */
@@ -73,9 +71,8 @@ static int find_cluster(void)
 			say_notice("waiting for a member of cluster %s", cluster);
 		told = true;
 	} while (config->n_members > 1 && agent_now() < end && !agent_sleep(4 * AGAIN_MS));
-	say_error("no host in the file answers as a member of cluster %s (%s). Check the id and the options, and that its agent runs. Nothing was changed",
-		  cluster, error);
-	return -1;
+	return say_failed("no host in the file answers as a member of cluster %s (%s). Check the id and the options, and that its agent runs. Nothing was changed",
+			  cluster, error);
 }
 
 static void report(const struct request *request)
@@ -118,8 +115,7 @@ static int get_generation(struct claim *claim)
 		return 0;
 	if (claim->verdict != CLAIM_TOO_OLD)
 		return claim_explain(claim);
-	say_error("that cluster cannot take members back yet: wait until its leader is upgraded and has heard all members, and run this command again");
-	return -1;
+	return say_failed("that cluster cannot take members back yet: wait until its leader is upgraded and has heard all members, and run this command again");
 }
 
 static int make_state(const struct claim *claim)
@@ -127,17 +123,15 @@ static int make_state(const struct claim *claim)
 	char error[WAL_ERROR_SIZE];
 
 	if (state_join(&storage.state, error, sizeof(error)) ||
-	    state_write(&storage.state, GENERATION_PROMOTE, "", 0)) {
-		say_error("%s: cannot write: %s", process.config.state_directory, strerror(errno));
-		return -1;
-	}
+	    state_write(&storage.state, GENERATION_PROMOTE, "", 0))
+		return say_failed("%s: cannot write: %s", process.config.state_directory,
+				  strerror(errno));
 	if (generation_store(claim))
 		return -1;
 	open_wal();
 	if (wal_create(&storage.wal) >= 0)
 		return 0;
-	say_error("%s", storage.wal.error);
-	return -1;
+	return say_failed("%s", storage.wal.error);
 }
 
 static int carry_out(const char *how, char former[FORMER_NAME_SIZE])

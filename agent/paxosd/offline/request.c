@@ -41,10 +41,9 @@ int request_parse(struct request *request, int argc, char **argv)
 		if (option == '?')
 			return -1;
 		if (option == 'a' &&
-		    (!config_number(optarg, 1ULL << 53, &request->after) || !request->after)) {
-			say_error("--after must be a revision from 1 to 2^53, not '%s'", optarg);
-			return -1;
-		}
+		    (!config_number(optarg, 1ULL << 53, &request->after) || !request->after))
+			return say_failed("--after must be a revision from 1 to 2^53, not '%s'",
+					  optarg);
 	}
 	request->operands = argv + optind;
 	request->n_operands = argc - optind;
@@ -80,10 +79,8 @@ int request_consent(const struct request *request)
 	fflush(stdout);
 	if (!answer && request->yes)
 		return 0;
-	if (!answer && (request->json || !isatty(STDIN_FILENO))) {
-		say_error("to proceed, repeat the command with --yes. Nothing was changed");
-		return -1;
-	}
+	if (!answer && (request->json || !isatty(STDIN_FILENO)))
+		return say_failed("to proceed, repeat the command with --yes. Nothing was changed");
 	if (!answer) {
 		ask(line, sizeof(line));
 		if (!strcasecmp(line, "yes"))

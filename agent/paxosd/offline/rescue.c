@@ -62,10 +62,8 @@ static int rescue_write(struct rescue *rescue, int fd)
 	const struct consumer_snapshot *begun = &rescue->begun;
 	struct snapshot_writer writer;
 
-	if (!begun->consumers.n) {
-		say_error("no kernel subsystem that has snapshots has the group open; paxosctl log prints the values that the kernel holds");
-		return -1;
-	}
+	if (!begun->consumers.n)
+		return say_failed("no kernel subsystem that has snapshots has the group open; paxosctl log prints the values that the kernel holds");
 	rescue->about.group = rescue->pull.group;
 	rescue->about.epoch = begun->epoch;
 	rescue->about.slot = begun->slot;
@@ -73,10 +71,8 @@ static int rescue_write(struct rescue *rescue, int fd)
 	if (snapshot_begin(&writer, fd, &rescue->about, begun->checkpoint,
 			   begun->length) ||
 	    snapshot_pull(&rescue->pull, &begun->consumers, &writer) ||
-	    snapshot_end(&writer)) {
-		say_error("%s", writer.error);
-		return -1;
-	}
+	    snapshot_end(&writer))
+		return say_failed("%s", writer.error);
 	printf("%" PRIu64 "\n", begun->slot);
 	return 0;
 }

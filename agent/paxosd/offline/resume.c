@@ -50,15 +50,12 @@ static int copy_undo(const struct group_state *state)
 	const bool sync = config->durability == PAXOS_NL_DURABILITY_SYNC;
 
 	heard_load();
-	if ((sync && state_write(&storage.state, HEARD_RESUMED, "", 0)) || heard_forget()) {
-		say_error("%s: cannot write: %s", config->state_directory, strerror(errno));
-		return -1;
-	}
+	if ((sync && state_write(&storage.state, HEARD_RESUMED, "", 0)) || heard_forget())
+		return say_failed("%s: cannot write: %s", config->state_directory, strerror(errno));
 	/* Without a log, the group has the only copy of the votes. */
 	if (!state->instance || !sync || !group_del(&netlinks.attached, config->group))
 		return 0;
-	say_error("cannot delete group %u: %s", config->group, netlinks.attached.error);
-	return -1;
+	return say_failed("cannot delete group %u: %s", config->group, netlinks.attached.error);
 }
 
 static bool successor_explain(const struct group_state *state __attribute__((unused)))
@@ -87,18 +84,15 @@ static int look(struct group_state *state)
 	if (open_kernel())
 		return -1;
 	error = group_get(&netlinks.attached, config->group, state);
-	if (error && error != -ENOENT) {
-		say_error("cannot read the state of group %u: %s", config->group,
-			  netlinks.attached.error);
-		return -1;
-	}
+	if (error && error != -ENOENT)
+		return say_failed("cannot read the state of group %u: %s", config->group,
+				  netlinks.attached.error);
 	if (error)
 		*state = (struct group_state){ 0 };
 	storage.state.directory = open(config->state_directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (storage.state.directory >= 0)
 		return 0;
-	say_error("%s: cannot open: %s", config->state_directory, strerror(errno));
-	return -1;
+	return say_failed("%s: cannot open: %s", config->state_directory, strerror(errno));
 }
 
 int resume(const struct request *request)
@@ -109,11 +103,9 @@ int resume(const struct request *request)
 
 	if (look(&state))
 		return -1;
-	if (state.superseded) {
-		say_error("a later generation has taken the place of this host as member %u, which cannot be undone. Switch that host off, and run paxosctl rejoin -c %s",
-			  self, agent.path);
-		return -1;
-	}
+	if (state.superseded)
+		return say_failed("a later generation has taken the place of this host as member %u, which cannot be undone. Switch that host off, and run paxosctl rejoin -c %s",
+				  self, agent.path);
 	for (i = 0; i < STOPS; i++)
 		due |= stops[i].explain(&state) << i;
 	if (!due) {

@@ -81,20 +81,17 @@ int salvage_begin(void)
 	struct mend_limits limits;
 	struct group_state state;
 
-	if (!group_get(&netlinks.attached, group, &state) && state.state == PAXOS_NL_STATE_RUNNING) {
-		say_error("%s. The kernel still holds what the log has lost: paxosctl snapshot save --rescue FILE saves that, for paxosctl snapshot restore. To salvage the log instead, run paxosctl group del %u, and this command again",
-			  wal->error, group);
-		return -1;
-	}
+	if (!group_get(&netlinks.attached, group, &state) && state.state == PAXOS_NL_STATE_RUNNING)
+		return say_failed("%s. The kernel still holds what the log has lost: paxosctl snapshot save --rescue FILE saves that, for paxosctl snapshot restore. To salvage the log instead, run paxosctl group del %u, and this command again",
+				  wal->error, group);
 	wal_init(&damaged, &wal->identity, wal->path, wal->directory);
 	repair_limits(&limits);
 	limits.salvages = true;
 	replica.repair.mend = mend_new(&source, &limits);
-	if (!replica.repair.mend || rewrite(replica.repair.mend)) {
-		say_error("cannot salvage the log: %s. Nothing was changed",
-			  replica.repair.mend ? replica.repair.mend->error : "out of memory");
-		return -1;
-	}
+	if (!replica.repair.mend || rewrite(replica.repair.mend))
+		return say_failed("cannot salvage the log: %s. Nothing was changed",
+				  replica.repair.mend ? replica.repair.mend->error :
+							"out of memory");
 	wal_index_free(&storage.index);
 	wal_index_init(&storage.index);
 	wal_init(wal, &damaged.identity, damaged.path, replica.repair.mend->staging);
@@ -158,9 +155,8 @@ int salvage_commit(void)
 	wal_close(&storage.wal);
 	if (!swap_commit(storage.state.directory, true))
 		return 0;
-	say_error("%s: cannot put the salvaged log in place: %s. Run this command again",
-		  storage.wal.path, strerror(errno));
-	return -1;
+	return say_failed("%s: cannot put the salvaged log in place: %s. Run this command again",
+			  storage.wal.path, strerror(errno));
 }
 
 void salvage_end(void)

@@ -141,8 +141,7 @@ int switch_open(void)
 		return -1;
 	if (!state_create_staged(&storage.state, process.config.state_directory, error, sizeof(error)))
 		return 0;
-	say_error("%s", error);
-	return -1;
+	return say_failed("%s", error);
 }
 
 /* Without the module, there is no group either. */

@@ -41,8 +41,7 @@ static int unit_change(const char *verb)
 {
 	if (!unit_exists() || systemctl(verb))
 		return 0;
-	say_error("systemctl %s paxosd@%s has failed", verb, name);
-	return -1;
+	return say_failed("systemctl %s paxosd@%s has failed", verb, name);
 }
 
 int unit_stop(void)

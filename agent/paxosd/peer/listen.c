@@ -78,10 +78,9 @@ int server_open(void)
 			    address_name(&self->heartbeat, name),
 			    strerror(errno));
 	} else if (transport.serve_socket < 0) {
-		say_error("cannot bind TCP %s to send the log to other members: %s",
-			  address_name(&self->heartbeat, name),
-			  strerror(errno));
-		return -1;
+		return say_failed("cannot bind TCP %s to send the log to other members: %s",
+				  address_name(&self->heartbeat, name),
+				  strerror(errno));
 	}
 	return 0;
 }

@@ -19,20 +19,21 @@ uint64_t agent_now(void)
 	return clock_ns(CLOCK_MONOTONIC);
 }
 
-void agent_fail_as(struct say_about about, const char *format, ...)
+int agent_fail_as(struct say_about about, const char *format, ...)
 {
 	const uint64_t one = 1;
 	char text[PATH_MAX + 1024];
 	va_list args;
 
 	if (atomic_exchange(&process.has_failed, true))
-		return;
+		return -1;
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
 	say_about(LOG_ERR, about, "%s", text);
 	if (write(process.failed, &one, sizeof(one)) < 0)
 		abort();
+	return -1;
 }
 
 /* If one of these two fails, that costs the other threads some time, and nothing else. */

@@ -39,9 +39,9 @@ extern struct process process;
 
 /* Monotonic time in nanoseconds. */
 uint64_t agent_now(void);
-/* End the agent and say why. Only the first call prints its sentence. */
+/* End the agent and say why. Only the first call prints its sentence. Returns -1. */
 __attribute__((format(printf, 2, 3)))
-void agent_fail_as(struct say_about about, const char *format, ...);
+int agent_fail_as(struct say_about about, const char *format, ...);
 #define agent_fail(...) \
 	agent_fail_as(SAY(.event = SAY_PLAIN), __VA_ARGS__)
 /* Starting again is useless: see @refuses. Returns -1. */

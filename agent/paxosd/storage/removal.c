@@ -31,7 +31,6 @@ int removal_record(const struct config *config)
 
 	if (fd >= 0 && !close(fd) && !whole_file_sync(path))
 		return 0;
-	say_error("cannot record this host's removal in %s: %s. Correct that, and run paxosctl leave",
-		  path, strerror(errno));
-	return -1;
+	return say_failed("cannot record this host's removal in %s: %s. Correct that, and run paxosctl leave",
+			  path, strerror(errno));
 }

@@ -38,9 +38,8 @@ int gap_order(bool wanted)
 	if (wanted ? !state_write(&storage.state, GAP_FILE, "", 0) :
 		     !state_remove(&storage.state, GAP_FILE))
 		return 0;
-	say_error("%s/%s: cannot write: %s", process.config.state_directory,
-		  GAP_FILE, strerror(errno));
-	return -1;
+	return say_failed("%s/%s: cannot write: %s", process.config.state_directory,
+			  GAP_FILE, strerror(errno));
 }
 
 static bool gap_is_ordered(void)

@@ -132,11 +132,7 @@ void contacts_adopt(const union address *senders)
 void contacts_listen(union address *senders)
 {
 	const struct config *config = &process.config;
-	struct heartbeat_filter filter = {
-		.group = config->group,
-		.self = config->self,
-		.members = ~0ULL,
-	};
+	struct heartbeat_filter filter = heartbeat_any_member(config->group, config->self);
 	struct pollfd event = { .fd = transport.heart_socket, .events = POLLIN };
 	uint64_t end = agent_now() + (LISTEN_MS + config->interval) * NS_PER_MS, now;
 	struct heartbeat heartbeat;

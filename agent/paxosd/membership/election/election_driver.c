@@ -36,10 +36,8 @@ int election_driver_open(struct election_driver *driver)
 	randombytes_buf(&driver->random, sizeof(driver->random));
 	driver->timer = timerfd_create(CLOCK_MONOTONIC,
 				       TFD_CLOEXEC | TFD_NONBLOCK);
-	if (driver->timer < 0) {
-		agent_fail("no timer: %s", strerror(errno));
-		return -1;
-	}
+	if (driver->timer < 0)
+		return agent_fail("no timer: %s", strerror(errno));
 	/* Higher than the rounds of all earlier lives. */
 	election_init(&driver->election, &settings, storage.wal.lives << 32, agent_now());
 	return 0;

@@ -54,11 +54,10 @@ int succeeded_load(void)
 {
 	const ssize_t n = state_read(&storage.state, SUCCEEDED_FILE, &known, sizeof(known));
 
-	if (n < 0 ? errno != ENOENT : n != sizeof(known) || known.successor.stage > SUCCEEDED_STOPPED) {
-		say_error("%s/" SUCCEEDED_FILE ": %s. Remove it if no other cluster has succeeded this one",
-			  process.config.state_directory, n < 0 ? strerror(errno) : "it is damaged");
-		return -1;
-	}
+	if (n < 0 ? errno != ENOENT : n != sizeof(known) || known.successor.stage > SUCCEEDED_STOPPED)
+		return say_failed("%s/" SUCCEEDED_FILE ": %s. Remove it if no other cluster has succeeded this one",
+				  process.config.state_directory,
+				  n < 0 ? strerror(errno) : "it is damaged");
 	if (!cluster_same(known.cluster, process.config.cluster))
 		memset(&known, 0, sizeof(known));
 	memcpy(known.cluster, process.config.cluster, PAXOS_CLUSTER_SIZE);
@@ -90,11 +89,9 @@ static void succeeded_warn(const struct successor *successor)
 static int succeeded_write(const struct succeeded *now)
 {
 	if (memcmp(now, &recorded, sizeof(*now)) &&
-	    state_write(&storage.state, SUCCEEDED_FILE, now, sizeof(*now))) {
-		say_error("%s/" SUCCEEDED_FILE ": cannot write: %s", process.config.state_directory,
-			  strerror(errno));
-		return -1;
-	}
+	    state_write(&storage.state, SUCCEEDED_FILE, now, sizeof(*now)))
+		return say_failed("%s/" SUCCEEDED_FILE ": cannot write: %s",
+				  process.config.state_directory, strerror(errno));
 	recorded = *now;
 	return 0;
 }

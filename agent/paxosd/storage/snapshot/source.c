@@ -118,10 +118,8 @@ int source_open(const char *path)
 	static struct gunzip stream;
 	int fd = -1;
 
-	if (!from) {
-		say_error("%s: cannot open: %s", path, strerror(errno));
-		return -1;
-	}
+	if (!from)
+		return say_failed("%s: cannot open: %s", path, strerror(errno));
 	if (isatty(fileno(from))) {
 		say_error("%s is a terminal: redirect it, or name a file",
 			  source_name(path));

@@ -184,11 +184,8 @@ int peers_fetch(struct peers *peers, struct mend *mend)
  */
 static void listen_for_members(struct peers *peers)
 {
-	struct heartbeat_filter filter = {
-		.group = process.config.group,
-		.self = process.config.self,
-		.members = ~0ULL,
-	};
+	struct heartbeat_filter filter =
+		heartbeat_any_member(process.config.group, process.config.self);
 	struct heartbeat heartbeat;
 	union address from;
 	int i, reason = 0;

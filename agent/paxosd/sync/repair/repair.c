@@ -420,11 +420,9 @@ static int install(struct mend *mend)
 		return 0;
 	}
 	wal_close(&storage.wal);
-	if (swap_commit(storage.state.directory, mend->keeps)) {
-		say_error("%s: cannot put the repaired log in place: %s", storage.wal.path,
-			  strerror(errno));
-		return -1;
-	}
+	if (swap_commit(storage.state.directory, mend->keeps))
+		return say_failed("%s: cannot put the repaired log in place: %s", storage.wal.path,
+				  strerror(errno));
 	mend->given = 0;
 	say_about(LOG_NOTICE, SAY(.event = SAY_REPAIRED),
 		  "the log in %s is repaired: damaged places: %" PRIu64 "; %s%s. Check the disk",
