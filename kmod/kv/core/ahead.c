@@ -104,7 +104,7 @@ int kv_ahead(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 	return kept;
 }
 
-/* An acknowledgement or a release ends the lease of its claim. */
+/* An ack or a release ends the lease of its claim. */
 static void foresee_claims(struct kv_store *store, u64 slot, const struct kv_entry *txn)
 {
 	u32 left = txn->count[KV_IF] + txn->count[KV_THEN] + txn->count[KV_ELSE];

@@ -10,7 +10,8 @@
 #define FLYING_MAX	16
 #define QUERY_MS	2000	/* at most, and half of a keep's time: the rest is for the log */
 
-static_assert(KV_BATCH_MAX <= PAXOS_ANSWER_BITS && KV_BATCH_MAX * sizeof(u64) <= PAXOS_QUERY_MAX);
+static_assert(KV_BATCH_MAX <= PAXOS_ANSWER_BITS);
+static_assert(sizeof(u64) * KV_BATCH_MAX <= PAXOS_QUERY_MAX);
 
 /* @calls, by their line, are those of the lowest bits of the answer. @begun: of the reign. */
 struct keep_query {
