@@ -89,6 +89,8 @@ static struct nlmsghdr *describe(const struct request *request, u32 group)
 	mnl_attr_put_u32(answer, PAXOS_A_EPOCH, 1);
 	mnl_attr_put_u8(answer, PAXOS_A_Q1, fake.members / 2 + 1);
 	mnl_attr_put_u8(answer, PAXOS_A_Q2, fake.members / 2 + 1);
+	mnl_attr_put_u32(answer, PAXOS_A_WINDOW, 1024);
+	mnl_attr_put_u32(answer, PAXOS_A_BYTES, 64 << 20);
 	mnl_attr_put_u8(answer, PAXOS_A_UP, member_up(self));
 	mnl_attr_put_u8(answer, PAXOS_A_STATE, PAXOS_NL_STATE_RUNNING);
 	mnl_attr_put_u8(answer, PAXOS_A_PHASE,
