@@ -30,16 +30,18 @@ three_hosts_have_a_consumer() {
 }
 
 it_is_taken_while_values_flow() {
-	local before i
+	local before i round=0
 	before=$(newest 1)
-	fill "$FILL" flow 2000	# more than SnapshotAfter
 	for i in 1 2 3; do
-		until_true behind "$i" "$before"
+		# Each round is more than SnapshotAfter. A member waits for its turn for up to four.
+		until at_least "$i" beside 1 && behind "$i" "$before"; do
+			[ $((++round)) -le 5 ]
+			fill "$FILL" "flow$round" 2000
+		done
 		at_least "$i" begun 2
 		until_true says "$i" ended "$(tells "$i" begun)"
 		say "host $i: $(tells "$i" saved) saved, apply() $(tells "$i" beside) times meanwhile, at most $(tells "$i" gap_us) us apart; snapshot_begin() took $(tells "$i" held_us) us at most"
 		# It is not held up by a snapshot: this machine is slow, no more.
-		at_least "$i" beside 1
 		not at_least "$i" gap_us 10000000
 		not at_least "$i" held_us 1000000
 	done
