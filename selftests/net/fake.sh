@@ -11,12 +11,25 @@ PATH=$top/build/fake:$PATH
 compare() { on "$1" replay "$work/$1" "$2"; }
 order() { replay "$work/$1" "$2"; }
 
+# With its first lease, the leader takes a slot at a time of its own choosing. Get that over with.
+begin_reign() {
+	local lease
+	lease=$(on 1 paxosctl kv lease grant 600s | sed -n 's/^lease //p')
+	until_true is_kept_in_memory "$lease"
+	on 1 paxosctl kv lease revoke "$lease"
+}
+is_kept_in_memory() {
+	local commit
+	commit=$(state 1 commit) && quietly_on 1 paxosctl kv lease keep "$1" && is 1 commit "$commit"
+}
+
 the_answers_agree() {
 	need paxos-fake replay
 	# The fake holds no elections.
 	cluster up 3 --durability memory --set Election=no
 	lead 1
 	modprobe paxos_kv
+	begin_reign
 	paxos-fake "$work" >"$work/fake" 2>&1 &
 	undo kill $!
 	disown

@@ -63,6 +63,8 @@ static u64 apply(struct request *request, const struct kv_writer *writer,
 	};
 	if (writer->len > KV_ENTRY_MAX)
 		slot = upload(request->replica, writer, &finding->result);
+	else if (replica_renew(request->replica, writer->bytes, writer->len, &finding->result))
+		slot = request->replica->store.applied;
 	else
 		slot = replica_apply(request->replica, writer->bytes, writer->len,
 				     &finding->result);

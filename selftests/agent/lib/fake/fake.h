@@ -151,6 +151,8 @@ void fake_start(u64 now);
 void fake_stop(void);
 /* Call it every FAKE_TICK_MS, and before requests. */
 void fake_tick(u64 now);
+/* If the value keeps a lease that exists, renew that without a slot. */
+bool replica_renew(struct replica *replica, const void *bytes, u32 len, struct kv_result *result);
 /* Choose and apply a value. Returns its slot. */
 u64 replica_apply(struct replica *replica, const void *bytes, u32 len,
 		  struct kv_result *result);

@@ -94,6 +94,32 @@ u64 replica_apply(struct replica *replica, const void *bytes, u32 len,
 	return slot;
 }
 
+/* All members that are not cut off hear of it. */
+bool replica_renew(struct replica *replica, const void *bytes, u32 len, struct kv_result *result)
+{
+	struct kv_lease *lease;
+	struct kv_entry entry;
+	unsigned int member;
+
+	if (kv_entry_decode(bytes, len, &entry) || entry.type != KV_KEEP)
+		return false;
+	lease = kv_lease_find(&replica->store, entry.number);
+	if (!lease)
+		return false;
+	lease_begin(&replica->store, lease);
+	result->lease = lease->id;
+	for (member = 1; member <= fake.members; member++) {
+		struct copy *copy = replica->copies[member];
+
+		if (!copy || !member_leader(member))
+			continue;
+		lease = kv_lease_find(&copy->store, entry.number);
+		if (lease)
+			lease_begin(&copy->store, lease);
+	}
+	return true;
+}
+
 static void propose(struct replica *replica, enum kv_type type, u64 number)
 {
 	u8 bytes[sizeof(struct kv_header) + sizeof(struct kv_numbers)];
