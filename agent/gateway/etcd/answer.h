@@ -42,6 +42,8 @@ size_t answer_work(const struct call *call, size_t n, size_t bytes);
  * it points to, but for its header, must last as long as the call.
  */
 void answer_send(struct call *call, const void *response, size_t work);
+/* Reply with a header alone. */
+void answer_empty(struct call *call, uint64_t revision);
 
 /* End @call with etcd's error for that of the store. */
 void answer_fail(struct call *call, const struct paxos_result *answer);

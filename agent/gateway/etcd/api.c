@@ -63,6 +63,11 @@ static const struct field response_header_fields[] = {
 };
 MESSAGE(api_response_header, response_header_fields);
 
+static const struct field empty_response_fields[] = {
+	PART(api_empty_response, header, "header", 1, api_response_header),
+};
+MESSAGE(api_empty_response, empty_response_fields);
+
 static const struct field range_request_fields[] = {
 	ONE(api_range_request, key, "key", 1, BYTES),
 	ONE(api_range_request, range_end, "range_end", 2, BYTES),
@@ -167,11 +172,6 @@ static const struct field compaction_request_fields[] = {
 };
 MESSAGE(api_compaction_request, compaction_request_fields);
 
-static const struct field compaction_response_fields[] = {
-	PART(api_compaction_response, header, "header", 1, api_response_header),
-};
-MESSAGE(api_compaction_response, compaction_response_fields);
-
 const struct message api_hash_request = { .size = sizeof(struct api_hash_request) };
 
 static const struct field hash_kv_request_fields[] = {
@@ -248,11 +248,6 @@ static const struct field lease_revoke_request_fields[] = {
 	ONE(api_lease_revoke_request, id, "ID", 1, INT64),
 };
 MESSAGE(api_lease_revoke_request, lease_revoke_request_fields);
-
-static const struct field lease_revoke_response_fields[] = {
-	PART(api_lease_revoke_response, header, "header", 1, api_response_header),
-};
-MESSAGE(api_lease_revoke_response, lease_revoke_response_fields);
 
 static const struct field lease_keep_alive_request_fields[] = {
 	ONE(api_lease_keep_alive_request, id, "ID", 1, INT64),
@@ -376,11 +371,6 @@ static const struct field unlock_request_fields[] = {
 };
 MESSAGE(api_unlock_request, unlock_request_fields);
 
-static const struct field unlock_response_fields[] = {
-	PART(api_unlock_response, header, "header", 1, api_response_header),
-};
-MESSAGE(api_unlock_response, unlock_response_fields);
-
 static const struct field campaign_request_fields[] = {
 	ONE(api_campaign_request, name, "name", 1, BYTES),
 	ONE(api_campaign_request, lease, "lease", 2, INT64),
@@ -418,18 +408,8 @@ static const struct field resign_request_fields[] = {
 };
 MESSAGE(api_resign_request, resign_request_fields);
 
-static const struct field resign_response_fields[] = {
-	PART(api_resign_response, header, "header", 1, api_response_header),
-};
-MESSAGE(api_resign_response, resign_response_fields);
-
 static const struct field proclaim_request_fields[] = {
 	PART(api_proclaim_request, leader, "leader", 1, api_leader_key),
 	ONE(api_proclaim_request, value, "value", 2, BYTES),
 };
 MESSAGE(api_proclaim_request, proclaim_request_fields);
-
-static const struct field proclaim_response_fields[] = {
-	PART(api_proclaim_response, header, "header", 1, api_response_header),
-};
-MESSAGE(api_proclaim_response, proclaim_response_fields);

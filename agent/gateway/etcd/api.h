@@ -97,6 +97,11 @@ struct api_response_header {
 	uint64_t raft_term;
 };
 
+/* Every response that has only a header, such as those of Compact and LeaseRevoke. */
+struct api_empty_response {
+	struct api_response_header *header;
+};
+
 struct api_range_request {
 	struct bytes key;
 	struct bytes range_end;
@@ -189,10 +194,6 @@ struct api_compaction_request {
 	bool physical;
 };
 
-struct api_compaction_response {
-	struct api_response_header *header;
-};
-
 struct api_hash_request {
 	bool nothing;
 };
@@ -262,10 +263,6 @@ struct api_lease_grant_response {
 
 struct api_lease_revoke_request {
 	int64_t id;
-};
-
-struct api_lease_revoke_response {
-	struct api_response_header *header;
 };
 
 struct api_lease_keep_alive_request {
@@ -376,10 +373,6 @@ struct api_unlock_request {
 	struct bytes key;
 };
 
-struct api_unlock_response {
-	struct api_response_header *header;
-};
-
 struct api_campaign_request {
 	struct bytes name;
 	int64_t lease;
@@ -411,22 +404,15 @@ struct api_resign_request {
 	struct api_leader_key *leader;
 };
 
-struct api_resign_response {
-	struct api_response_header *header;
-};
-
 struct api_proclaim_request {
 	struct api_leader_key *leader;
 	struct bytes value;
 };
 
-struct api_proclaim_response {
-	struct api_response_header *header;
-};
-
 extern const struct message api_key_value;
 extern const struct message api_event;
 extern const struct message api_response_header;
+extern const struct message api_empty_response;
 extern const struct message api_range_request;
 extern const struct message api_range_response;
 extern const struct message api_put_request;
@@ -439,7 +425,6 @@ extern const struct message api_compare;
 extern const struct message api_txn_request;
 extern const struct message api_txn_response;
 extern const struct message api_compaction_request;
-extern const struct message api_compaction_response;
 extern const struct message api_hash_request;
 extern const struct message api_hash_kv_request;
 extern const struct message api_hash_kv_response;
@@ -452,7 +437,6 @@ extern const struct message api_watch_response;
 extern const struct message api_lease_grant_request;
 extern const struct message api_lease_grant_response;
 extern const struct message api_lease_revoke_request;
-extern const struct message api_lease_revoke_response;
 extern const struct message api_lease_keep_alive_request;
 extern const struct message api_lease_keep_alive_response;
 extern const struct message api_lease_time_to_live_request;
@@ -473,15 +457,12 @@ extern const struct message api_status_response;
 extern const struct message api_lock_request;
 extern const struct message api_lock_response;
 extern const struct message api_unlock_request;
-extern const struct message api_unlock_response;
 extern const struct message api_campaign_request;
 extern const struct message api_campaign_response;
 extern const struct message api_leader_key;
 extern const struct message api_leader_request;
 extern const struct message api_leader_response;
 extern const struct message api_resign_request;
-extern const struct message api_resign_response;
 extern const struct message api_proclaim_request;
-extern const struct message api_proclaim_response;
 
 #endif

@@ -58,12 +58,8 @@ static void if_leader(struct call *call, const struct api_leader_key *leader,
 
 static void answer_proclaim(struct txn *txn, struct api_txn_response *response)
 {
-	const struct api_proclaim_response proclaimed = {
-		.header = response->header,
-	};
-
 	if (response->succeeded)
-		call_reply(txn->call, &proclaimed);
+		txn_answer_empty(txn, response);
 	else
 		call_fail(txn->call, GRPC_UNKNOWN, SAYS_NOT_LEADER);
 }
@@ -88,15 +84,6 @@ void election_proclaim(struct call *call, const void *message)
 		  answer_proclaim);
 }
 
-static void answer_resign(struct txn *txn, struct api_txn_response *response)
-{
-	const struct api_resign_response resigned = {
-		.header = response->header,
-	};
-
-	call_reply(txn->call, &resigned);
-}
-
 void election_resign(struct call *call, const void *message)
 {
 	const struct api_resign_request *request = message;
@@ -112,7 +99,7 @@ void election_resign(struct call *call, const void *message)
 	gone->key = request->leader->key;
 	if_leader(call, request->leader,
 		  &(struct api_request_op){ .request_delete_range = gone },
-		  answer_resign);
+		  txn_answer_empty);
 }
 
 static void answer_leader(struct range *range, const struct paxos_result *answer)

@@ -182,15 +182,11 @@ static void answer_compaction(struct store_call *ask,
 			      const struct paxos_result *answer)
 {
 	struct call *call = ((struct compaction *)ask)->call;
-	struct api_compaction_response response;
 
-	if (answer->error) {
+	if (answer->error)
 		answer_fail(call, answer);
-		return;
-	}
-	response.header = answer_header(call_gateway(call),
-					answer->revision);
-	call_reply(call, &response);
+	else
+		answer_empty(call, answer->revision);
 }
 
 /* An entry that is refused would take a revision, too. */

@@ -91,15 +91,11 @@ static void answer_revoke(struct store_call *ask,
 			  const struct paxos_result *answer)
 {
 	struct call *call = ((struct about *)ask)->call;
-	struct api_lease_revoke_response response;
 
-	if (answer->error) {
+	if (answer->error)
 		answer_fail(call, answer);
-		return;
-	}
-	response.header = answer_header(call_gateway(call),
-					answer->revision);
-	call_reply(call, &response);
+	else
+		answer_empty(call, answer->revision);
 }
 
 void lease_revoke(struct call *call, const void *message)

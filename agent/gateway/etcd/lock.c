@@ -24,15 +24,6 @@ void lock_lock(struct call *call, const void *message)
 			answer_lock);
 }
 
-static void answer_unlock(struct txn *txn, struct api_txn_response *response)
-{
-	const struct api_unlock_response unlocked = {
-		.header = response->header,
-	};
-
-	call_reply(txn->call, &unlocked);
-}
-
 void lock_unlock(struct call *call, const void *message)
 {
 	const struct api_unlock_request *request = message;
@@ -42,5 +33,5 @@ void lock_unlock(struct call *call, const void *message)
 		return;
 	gone->key = request->key;
 	txn_one(call, &(struct api_request_op){ .request_delete_range = gone },
-		answer_unlock);
+		txn_answer_empty);
 }

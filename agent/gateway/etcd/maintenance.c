@@ -13,13 +13,8 @@
  */
 void maintenance_defragment(struct call *call, const void *request)
 {
-	struct gateway *gateway = call_gateway(call);
-	const struct api_compaction_response response = {
-		.header = answer_header(gateway, store_seen(gateway->store)),
-	};
-
 	(void)request;
-	call_reply(call, &response);
+	answer_empty(call, store_seen(call_gateway(call)->store));
 }
 
 void maintenance_downgrade(struct call *call, const void *request)

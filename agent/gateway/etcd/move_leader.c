@@ -37,12 +37,7 @@ void move_leader_gone(struct call *call)
 
 static void reply(struct call *call)
 {
-	struct gateway *gateway = call_gateway(call);
-	const struct api_compaction_response response = {
-		.header = answer_header(gateway, store_seen(gateway->store)),
-	};
-
-	call_reply(call, &response);
+	answer_empty(call, store_seen(call_gateway(call)->store));
 }
 
 static int look(sd_event_source *source, uint64_t usec, void *context)

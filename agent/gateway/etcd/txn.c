@@ -270,3 +270,8 @@ void txn_one(struct call *call, const struct api_request_op *op, txn_done done)
 	if (txn_check(call, &one->request))
 		txn_start(call, &one->request, done);
 }
+
+void txn_answer_empty(struct txn *txn, struct api_txn_response *response)
+{
+	call_reply(txn->call, &(struct api_empty_response){ .header = response->header });
+}

@@ -127,6 +127,8 @@ void txn_start(struct call *call, const struct api_txn_request *request,
 
 /* The same with one operation, after txn_check(). */
 void txn_one(struct call *call, const struct api_request_op *op, txn_done done);
+/* A txn_done that replies with the header alone. */
+void txn_answer_empty(struct txn *txn, struct api_txn_response *response);
 
 /*
  * End the call with an error. If the transaction was done, that is not this one, but says
