@@ -47,6 +47,8 @@ void answer_empty(struct call *call, uint64_t revision);
 
 /* End @call with etcd's error for that of the store. */
 void answer_fail(struct call *call, const struct paxos_result *answer);
+/* The same, if @answer is an error. */
+bool answer_failed(struct call *call, const struct paxos_result *answer);
 /* Can a key of this @length be put? If not, the call has failed. */
 bool answer_key_fits(struct call *call, size_t length);
 /*

@@ -104,8 +104,7 @@ static void fail(struct candidate *candidate, const struct paxos_result *answer)
 static void changed(struct watcher *watcher, const struct change *changes,
 		    size_t n)
 {
-	struct candidate *candidate = (struct candidate *)
-		((char *)watcher - offsetof(struct candidate, watcher));
+	struct candidate *candidate = owner_of(watcher, struct candidate, watcher);
 
 	while (n && changes[n - 1].kv.version)
 		n--;
@@ -117,13 +116,7 @@ static void changed(struct watcher *watcher, const struct change *changes,
 
 static void lost(struct watcher *watcher)
 {
-	look((struct candidate *)((char *)watcher -
-				  offsetof(struct candidate, watcher)));
-}
-
-static void began(struct watcher *watcher, uint64_t revision)
-{
-	(void)watcher, (void)revision;
+	look(owner_of(watcher, struct candidate, watcher));
 }
 
 /* Wait until @key is deleted. */
@@ -133,7 +126,6 @@ static void wait_for(struct candidate *candidate, const struct bytes *key)
 
 	*watcher = (struct watcher){
 		.pull = { .key = *key, .next = candidate->range.revision + 1 },
-		.began = began,
 		.changed = changed,
 		.lost = lost,
 	};
@@ -142,8 +134,7 @@ static void wait_for(struct candidate *candidate, const struct bytes *key)
 
 static void take_look(struct range *range, const struct paxos_result *answer)
 {
-	struct candidate *candidate = (struct candidate *)
-		((char *)range - offsetof(struct candidate, range));
+	struct candidate *candidate = owner_of(range, struct candidate, range);
 	const struct api_key_value *kv, *before = NULL, *own = NULL;
 	size_t i;
 

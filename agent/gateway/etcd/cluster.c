@@ -184,10 +184,8 @@ static void answer_listing(struct store_call *ask,
 	};
 	unsigned int id;
 
-	if (answer->error) {
-		answer_fail(listing->call, answer);
+	if (answer_failed(listing->call, answer))
 		return;
-	}
 	take_urls(listing, answer, &gateway->settings);
 	listing->more[group->self].client_url = text(gateway->settings.advertise);
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)

@@ -107,10 +107,8 @@ static void answer_leader(struct range *range, const struct paxos_result *answer
 	struct api_range_response found = { .count = 0 };
 	struct api_leader_response response;
 
-	if (answer->error) {
-		answer_fail(range->call, answer);
+	if (answer_failed(range->call, answer))
 		return;
-	}
 	range_answer(range, &found);
 	if (!found.kvs.n) {
 		call_fail(range->call, GRPC_UNKNOWN, "election: no leader");

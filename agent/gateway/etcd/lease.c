@@ -33,10 +33,8 @@ static void answer_grant(struct store_call *ask,
 		.ttl = grant->ttl,
 	};
 
-	if (answer->error) {
-		answer_fail(grant->call, answer);
+	if (answer_failed(grant->call, answer))
 		return;
-	}
 	response.header = answer_header(call_gateway(grant->call),
 					answer->revision);
 	call_reply(grant->call, &response);
@@ -138,7 +136,7 @@ static void reply_look(struct look *look)
 
 static void take_time(struct lease_time *time)
 {
-	struct look *look = (struct look *)((char *)time - offsetof(struct look, time));
+	struct look *look = owner_of(time, struct look, time);
 	struct api_lease_time_to_live_response *response = &look->response;
 
 	response->ttl = time->remaining / 1000;
@@ -176,8 +174,7 @@ static bool show_keys(struct look *look, const struct api_key_value *kvs, size_t
 
 static void take_all(struct range *range, const struct paxos_result *answer)
 {
-	struct look *look = (struct look *)((char *)range -
-					    offsetof(struct look, range));
+	struct look *look = owner_of(range, struct look, range);
 
 	if (answer->error)
 		answer_fail(look->about.call, answer);
@@ -212,10 +209,8 @@ static void answer_look(struct store_call *ask, const struct paxos_result *answe
 		reply_look(look);
 		return;
 	}
-	if (answer->error) {
-		answer_fail(look->about.call, answer);
+	if (answer_failed(look->about.call, answer))
 		return;
-	}
 	look->time.remaining = answer->remaining;
 	look->time.renewed = answer->renewed;
 	response->granted_ttl = answer->ttl / 1000;

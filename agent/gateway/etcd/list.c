@@ -197,10 +197,8 @@ static void take_page(struct store_call *ask, const struct paxos_result *page)
 		start_again(listing);
 		return;
 	}
-	if (page->error) {
-		answer_fail(call, page);
+	if (answer_failed(call, page))
 		return;
-	}
 	if (!select_pairs(listing, page, &part)) {
 		fail(listing, -ENOMEM);
 		return;

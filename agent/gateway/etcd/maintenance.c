@@ -54,10 +54,8 @@ static void answer_status(struct store_call *ask,
 		.is_learner = group->learners[group->self],
 	};
 
-	if (answer->error) {
-		answer_fail(call, answer);
+	if (answer_failed(call, answer))
 		return;
-	}
 	response.raft_applied_index = answer->revision;
 	/* The group was looked at earlier, and what was applied had been chosen. */
 	response.raft_index = group->commit > response.raft_applied_index ?
@@ -159,10 +157,8 @@ static void answer_hash(struct range *range, const struct paxos_result *answer)
 		.hash = ((struct hashing *)range)->hash,
 	};
 
-	if (answer->error) {
-		answer_fail(range->call, answer);
+	if (answer_failed(range->call, answer))
 		return;
-	}
 	response.header = answer_header(call_gateway(range->call),
 					range->revision);
 	call_reply(range->call, &response);
@@ -179,10 +175,8 @@ static void answer_hash_kv(struct store_call *ask,
 {
 	struct info *info = (struct info *)ask;
 
-	if (answer->error) {
-		answer_fail(info->call, answer);
+	if (answer_failed(info->call, answer))
 		return;
-	}
 	info->hash.compact_revision = (int64_t)answer->info.compacted ?: -1;
 	info->hash.header = answer_header(call_gateway(info->call), answer->revision);
 	call_reply(info->call, &info->hash);
@@ -192,10 +186,8 @@ static void take_hash(struct range *range, const struct paxos_result *answer)
 {
 	struct hashing *hashing = (struct hashing *)range;
 
-	if (answer->error) {
-		answer_fail(range->call, answer);
+	if (answer_failed(range->call, answer))
 		return;
-	}
 	hashing->info.hash.hash = hashing->hash;
 	ask_info(range->call, &hashing->info, answer_hash_kv);
 }

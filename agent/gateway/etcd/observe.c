@@ -95,11 +95,6 @@ static void lost(struct watcher *watcher)
 	fail((struct observer *)watcher, &(struct paxos_result){ .error = -ESTALE });
 }
 
-static void began(struct watcher *watcher, uint64_t revision)
-{
-	(void)watcher, (void)revision;
-}
-
 /* @leader leads in @revision; NULL: nobody does. Tell that, and watch what follows. */
 static void follow(struct observer *observer, const struct api_key_value *leader,
 		   uint64_t revision)
@@ -112,7 +107,6 @@ static void follow(struct observer *observer, const struct api_key_value *leader
 			.end = observer->request.range_end,
 			.next = revision + 1,
 		},
-		.began = began,
 		.changed = changed,
 		.lost = lost,
 	};
@@ -129,8 +123,7 @@ static void follow(struct observer *observer, const struct api_key_value *leader
 
 static void take_look(struct range *range, const struct paxos_result *answer)
 {
-	struct observer *observer = (struct observer *)
-		((char *)range - offsetof(struct observer, range));
+	struct observer *observer = owner_of(range, struct observer, range);
 	struct api_range_response found = { .count = 0 };
 
 	if (answer->error) {

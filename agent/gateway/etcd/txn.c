@@ -220,10 +220,8 @@ static void take_revision(struct store_call *ask,
 {
 	struct txn *txn = (struct txn *)ask;
 
-	if (answer->error) {
-		answer_fail(txn->call, answer);
+	if (answer_failed(txn->call, answer))
 		return;
-	}
 	txn->past = answer->revision;
 	txn->header.revision = txn->past;
 	ask_reads(txn);

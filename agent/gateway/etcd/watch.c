@@ -337,8 +337,7 @@ static void changed(struct watcher *watcher, const struct change *changes,
 static void take_compacted(struct store_call *ask,
 			   const struct paxos_result *answer)
 {
-	struct watch *watch = (struct watch *)((char *)ask -
-					       offsetof(struct watch, info));
+	struct watch *watch = owner_of(ask, struct watch, info);
 	uint64_t first = answer->info.compacted;
 
 	if (first <= watch->watcher.pull.next)

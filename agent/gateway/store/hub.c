@@ -286,7 +286,8 @@ static void admit(struct watcher *watcher)
 		catch_up(watcher);
 	else
 		arrive(watcher);
-	watcher->began(watcher, now - 1);
+	if (watcher->began)
+		watcher->began(watcher, now - 1);
 }
 
 static void admit_waiting(void)

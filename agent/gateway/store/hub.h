@@ -25,7 +25,7 @@ enum watcher_state {
  * @pull: its key, end and before are set by the owner. next: the first revision that
  *	  is wanted, 0: the next one to come
  * @began: the place is known; @revision is the present one. Called once after each
- *	   hub_join(), perhaps before that returns
+ *	   hub_join(), perhaps before that returns. May be NULL
  * @changed: takes what has happened, if anything has. pull.next: all below it is known
  * @lost: it has left, as what it wants was compacted, or does not fit in memory
  * @curious: call @changed also if nothing has happened, after hub_hurry()
