@@ -199,13 +199,8 @@ bool parse_number(const char *text, uint64_t least, uint64_t most,
 		  uint64_t *number)
 {
 	uint64_t parsed;
-	char *end;
 
-	if (text[0] < '0' || text[0] > '9')
-		return false;
-	errno = 0;
-	parsed = strtoull(text, &end, 10);
-	if (errno || *end || parsed < least || parsed > most)
+	if (!config_number(text, most, &parsed) || parsed < least)
 		return false;
 	*number = parsed;
 	return true;

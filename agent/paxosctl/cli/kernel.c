@@ -30,11 +30,13 @@ void kernel_may_borrow(uint32_t timeout)
 	borrow_timeout = timeout;
 }
 
-static void fail(struct failure *failure, int error, const char *sentence)
+/* Returns -1. */
+static int fail(struct failure *failure, int error, const char *sentence)
 {
 	memset(failure, 0, sizeof(*failure));
 	failure->error = error;
 	snprintf(failure->sentence, sizeof(failure->sentence), "%s", sentence);
+	return -1;
 }
 
 static void fail_without(const char *module)
@@ -49,10 +51,8 @@ static int connect_to(struct kernel *kernel)
 {
 	int fd = borrow_timeout ? paxos_borrow(&borrower, borrow_timeout) : -1, on = 1, error;
 
-	if (borrower.last.error) {
-		fail(&no_connection, ECONNREFUSED, borrower.last.text);
-		return -1;
-	}
+	if (borrower.last.error)
+		return fail(&no_connection, ECONNREFUSED, borrower.last.text);
 	error = fd < 0 ? genl_connect(kernel->sock) :
 			 nl_socket_set_fd(kernel->sock, NETLINK_GENERIC, fd);
 	if (error) {
@@ -265,13 +265,10 @@ static int take(struct kernel *kernel, struct nlmsghdr *message,
 		explain_too_old(kernel);
 		return kernel->failure.error ? -1 : 0;
 	case NLMSG_OVERRUN:
-		fail(&kernel->failure, ENOBUFS, "messages were lost");
-		return -1;
+		return fail(&kernel->failure, ENOBUFS, "messages were lost");
 	}
-	if (message->nlmsg_flags & NLM_F_DUMP_INTR) {
-		fail(&kernel->failure, EINTR, "it changed while it was read");
-		return -1;
-	}
+	if (message->nlmsg_flags & NLM_F_DUMP_INTR)
+		return fail(&kernel->failure, EINTR, "it changed while it was read");
 	*more = reply != REPLY_ONE;
 	return answer ? answer(message, arg) : 0;
 }
@@ -297,21 +294,16 @@ int kernel_call(struct kernel *kernel, struct nl_msg *request,
 	struct nlmsghdr *sent = nlmsg_hdr(request), *message;
 	unsigned char *buffer;
 	bool more = true;
-	int left, result;
+	int length, left, result = 0;
 
 	fail(&kernel->failure, 0, "");
 	if (reply == REPLY_ACK)
 		sent->nlmsg_flags |= NLM_F_ACK;
 	if (reply == REPLY_DUMP)
 		sent->nlmsg_flags |= NLM_F_DUMP;
-	result = nl_send_auto(kernel->sock, request);
-	if (result < 0) {
-		fail(&kernel->failure, EIO, nl_geterror(result));
-		more = false;
-		result = -1;
-	} else {
-		result = 0;
-	}
+	length = nl_send_auto(kernel->sock, request);
+	if (length < 0)
+		result = fail(&kernel->failure, EIO, nl_geterror(length));
 	while (more && !result) {
 		left = receive(kernel, &buffer);
 		if (left < 0) {
@@ -344,20 +336,16 @@ int kernel_join(struct kernel *kernel, const char *group)
 	if (!id)
 		id = genl_ctrl_resolve_grp(sock, PAXOS_GENL_NAME, group);
 	nl_socket_free(sock);
-	if (id < 0) {
-		fail(&kernel->failure, ENOENT, nl_geterror(id));
-		return -1;
-	}
+	if (id < 0)
+		return fail(&kernel->failure, ENOENT, nl_geterror(id));
 	/* A burst of events must not overrun the default 32 KiB. */
 	nl_socket_set_buffer_size(kernel->sock, 4 << 20, 0);
 	error = nl_socket_add_membership(kernel->sock, id);
 	if (!error)
 		return 0;
 	if (error == -NLE_PERM)
-		fail(&kernel->failure, EPERM, "");
-	else
-		fail(&kernel->failure, EIO, nl_geterror(error));
-	return -1;
+		return fail(&kernel->failure, EPERM, "");
+	return fail(&kernel->failure, EIO, nl_geterror(error));
 }
 
 int kernel_listen(struct kernel *kernel, int timeout, answer_fn answer,

@@ -82,18 +82,13 @@ static int read_members(const struct arguments *arguments,
 	for (i = 0; i < arguments->n_given; i++) {
 		if (strcmp(arguments->given[i].option->name, "member"))
 			continue;
-		if (n == PAXOS_NL_MEMBERS_MAX) {
-			wrong(arguments, "more than %u members",
-			      PAXOS_NL_MEMBERS_MAX);
-			return -1;
-		}
+		if (n == PAXOS_NL_MEMBERS_MAX)
+			return wrong(arguments, "more than %u members", PAXOS_NL_MEMBERS_MAX);
 		should = parse_member(arguments->given[i].value,
 				      &config->members[n++]);
-		if (should) {
-			wrong(arguments, "--member '%s' must be %s",
-			      arguments->given[i].value, should);
-			return -1;
-		}
+		if (should)
+			return wrong(arguments, "--member '%s' must be %s",
+				     arguments->given[i].value, should);
 	}
 	if (n)
 		config->n_members = n;
@@ -108,28 +103,21 @@ static int read_common(const struct arguments *arguments,
 	char error[512];
 
 	*has_key = path;
-	if (path && config_read(config, path, error, sizeof(error))) {
-		wrong(arguments, "%s", error);
-		return -1;
-	}
+	if (path && config_read(config, path, error, sizeof(error)))
+		return wrong(arguments, "%s", error);
 	if (path && config->warning[0])
 		complain("%s", config->warning);
 	if (arguments->n_operands && parse_group(arguments, arguments->operands[0], &config->group))
-		return -1;
-	if (!config->group) {
-		wrong(arguments, "give the group's number, or --config");
-		return -1;
-	}
+		return EXIT_ERROR;
+	if (!config->group)
+		return wrong(arguments, "give the group's number, or --config");
 	value = argument(arguments, "key-file");
 	if (value && key_read(arguments, value, config->key))
-		return -1;
+		return EXIT_ERROR;
 	*has_key |= !!value;
 	value = argument(arguments, "memory");
-	if (value && !parse_size(value, &config->bytes)) {
-		wrong(arguments, "--memory must be a size such as 64M, not '%s'",
-		      value);
-		return -1;
-	}
+	if (value && !parse_size(value, &config->bytes))
+		return wrong(arguments, "--memory must be a size such as 64M, not '%s'", value);
 	return read_members(arguments, config);
 }
 
@@ -145,7 +133,7 @@ static int read_numbers(const struct arguments *arguments,
 	    argument_number(arguments, "q2", 1, PAXOS_NL_MEMBERS_MAX, &q2) ||
 	    argument_number(arguments, "window", 1, UINT32_MAX, &window) ||
 	    argument_number(arguments, "log-size", 1, UINT32_MAX, &log_size))
-		return -1;
+		return EXIT_ERROR;
 	config->self = self;
 	config->q1 = q1;
 	config->q2 = q2;
@@ -166,9 +154,7 @@ static int read_cluster(const struct arguments *arguments,
 			    strlen(value), "-", &length, NULL) &&
 	    length == PAXOS_CLUSTER_SIZE)
 		return 0;
-	wrong(arguments, "--cluster must be 32 hexadecimal digits, not '%s'",
-	      value);
-	return -1;
+	return wrong(arguments, "--cluster must be 32 hexadecimal digits, not '%s'", value);
 }
 
 static int read_durability(const struct arguments *arguments,
@@ -178,15 +164,12 @@ static int read_durability(const struct arguments *arguments,
 
 	if (!value)
 		return 0;
-	if (!strcmp(value, "sync")) {
+	if (!strcmp(value, "sync"))
 		config->durability = PAXOS_NL_DURABILITY_SYNC;
-	} else if (!strcmp(value, "memory")) {
+	else if (!strcmp(value, "memory"))
 		config->durability = PAXOS_NL_DURABILITY_MEMORY;
-	} else {
-		wrong(arguments, "--durability must be sync or memory, not '%s'",
-		      value);
-		return -1;
-	}
+	else
+		return wrong(arguments, "--durability must be sync or memory, not '%s'", value);
 	return 0;
 }
 
@@ -194,9 +177,7 @@ static int require(const struct arguments *arguments, const char *option)
 {
 	if (argument(arguments, "config") || argument(arguments, option))
 		return 0;
-	wrong(arguments, "needs --%s, or --config; see paxosctl group add --help",
-	      option);
-	return -1;
+	return wrong(arguments, "needs --%s, or --config; see paxosctl group add --help", option);
 }
 
 /* Roles cannot be changed this way, so a change leaves them out. */

@@ -52,12 +52,9 @@ static int read_new_id(const struct arguments *arguments, unsigned int at,
 {
 	uint64_t number;
 
-	if (!parse_number(arguments->operands[at], 1, PAXOS_NL_MEMBERS_MAX,
-			  &number)) {
-		wrong(arguments, "a member id is a number from 1 to %u, not '%s'",
-		      PAXOS_NL_MEMBERS_MAX, arguments->operands[at]);
-		return -1;
-	}
+	if (!parse_number(arguments->operands[at], 1, PAXOS_NL_MEMBERS_MAX, &number))
+		return wrong(arguments, "a member id is a number from 1 to %u, not '%s'",
+			     PAXOS_NL_MEMBERS_MAX, arguments->operands[at]);
 	*id = number;
 	return 0;
 }
@@ -75,9 +72,7 @@ static int read_address(const struct arguments *arguments, unsigned int at,
 
 	if (!should)
 		return 0;
-	wrong(arguments, "the address '%s' must be %s",
-	      arguments->operands[at], should);
-	return -1;
+	return wrong(arguments, "the address '%s' must be %s", arguments->operands[at], should);
 }
 
 /*
@@ -94,7 +89,7 @@ static int begin_at(struct asking *asking, const struct arguments *arguments,
 		return read_address(arguments, at, AF_UNSPEC, address) ?:
 		       change_begin(asking, arguments);
 	if (change_begin(asking, arguments))
-		return -1;
+		return EXIT_ERROR;
 	ipv6 = !view_get(asking->kernel, asking->group, &state) &&
 	       state.n_members && state.members[0].address.any.sa_family == AF_INET6;
 	return read_address(arguments, at, ipv6 ? AF_INET6 : AF_INET, address);
