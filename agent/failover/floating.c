@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include <sys/ioctl.h>
 #include <linux/paxos_address.h>
+#include "base/wrong.h"
 #include "floating_link.h"
 #include "resource/mapper.h"
 
@@ -93,10 +94,8 @@ struct floating *floating_open(const struct floating_spec *spec, uint32_t group,
 	struct paxos_address_request request = { .group = group, .lease_ms = lease_ms };
 	struct floating *floating = malloc(sizeof(*floating));
 
-	if (!floating) {
-		snprintf(why, FLOATING_TEXT, "out of memory");
-		return NULL;
-	}
+	if (!floating)
+		return wrong_with(NULL, why, FLOATING_TEXT, "out of memory");
 	floating->spec = *spec;
 	floating->fd = device_open(why);
 	if (floating->fd >= 0) {

@@ -174,10 +174,9 @@ int service_group(struct netlink *netlink, const char *config, uint32_t *group, 
 		*directory = '\0';
 	choice_path(path, config, directory);
 	fault = choice_read(path, &groups.recorded);
-	if (fault) {
-		snprintf(error, size, "%s: %s: delete the file, or set Group = ID", path, fault);
-		return EXIT_REFUSES;
-	}
+	if (fault)
+		return wrong_with(EXIT_REFUSES, error, size,
+				  "%s: %s: delete the file, or set Group = ID", path, fault);
 	if (!groups.recorded)
 		groups_add_configured(&groups, directory);
 	netlink_begin_all(netlink, PAXOS_CMD_GROUP_GET);

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <sys/eventfd.h>
+#include "base/wrong.h"
 #include "dlm/plock/server.h"
 
 #define DEVICE	"/dev/" DLM_PLOCK_MISC_NAME
@@ -42,21 +43,15 @@ static int begin(struct plocks *plocks, const char *journal, char *error,
 	int result;
 
 	plocks->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (plocks->wake < 0) {
-		snprintf(error, size, "cannot wait for events: %s",
-			 strerror(errno));
-		return -errno;
-	}
+	if (plocks->wake < 0)
+		return wrong_with(-errno, error, size, "cannot wait for events: %s",
+				  strerror(errno));
 	result = store_open(&plocks->asks, plocks->group);
-	if (result) {
-		snprintf(error, size, "%s", plocks->asks.error);
-		return result;
-	}
+	if (result)
+		return wrong_with(result, error, size, "%s", plocks->asks.error);
 	result = store_open(&plocks->store, plocks->group);
-	if (result) {
-		snprintf(error, size, "%s", plocks->store.error);
-		return result;
-	}
+	if (result)
+		return wrong_with(result, error, size, "%s", plocks->store.error);
 	result = journal_open(&plocks->journal, journal, plocks->life, error,
 			      size);
 	if (result)
@@ -77,8 +72,7 @@ int plocks_start_at(struct plocks **plocks, const struct plocks_place *place,
 
 	if (!new) {
 		close(place->device);
-		snprintf(error, size, "out of memory");
-		return -ENOMEM;
+		return wrong_with(-ENOMEM, error, size, "out of memory");
 	}
 	new->device = place->device;
 	new->group = group;
@@ -104,9 +98,8 @@ int plocks_start(struct plocks **plocks, uint32_t group, uint8_t self,
 	if (place.device >= 0)
 		return plocks_start_at(plocks, &place, group, self, life,
 				       error, size);
-	snprintf(error, size, "cannot open %s: %s (modprobe dlm)", DEVICE,
-		 strerror(errno));
-	return -errno;
+	return wrong_with(-errno, error, size, "cannot open %s: %s (modprobe dlm)", DEVICE,
+			  strerror(errno));
 }
 
 static void wake(const struct plocks *plocks)

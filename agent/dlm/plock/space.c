@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "base/wrong.h"
 #include "dlm/plock/space.h"
 
 void space_prefix(const char *name, char prefix[SPACE_KEY_MAX])
@@ -303,11 +304,9 @@ int space_change(struct space *space, struct store *store, uint64_t inode,
 				      &buried);
 		if (result)
 			return result;
-		if (!space->session) {
-			snprintf(store->error, sizeof(store->error),
-				 "the other hosts continued without this one");
-			return -EHOSTDOWN;
-		}
+		if (!space->session)
+			return wrong_with(-EHOSTDOWN, store->error, sizeof(store->error),
+					  "the other hosts continued without this one");
 		*answer = request(&locks->locks, want);
 		/* it may be free by now, and this host not know it */
 		if (*answer == -EAGAIN && !quorum) {

@@ -268,8 +268,7 @@ bool request_may(struct request *request, enum resource resource, const char *na
 {
 	if (rights_allow(request->rights, resource, name, level))
 		return true;
-	reply_text(request, 403, RIGHTS_DENIED);
-	return false;
+	return reply_refusal(request, 403, RIGHTS_DENIED);
 }
 
 static bool access_knows(const char *header)

@@ -126,8 +126,7 @@ static bool query_authorize(struct query *query)
 	if (!lasts || (query->answer_keys && !query->tree &&
 		       !rights_allow(request->rights, RESOURCE_KEY, request->rest, LEVEL_READ))) {
 		query_end(request);
-		reply_text(request, 403, lasts ? RIGHTS_DENIED : ACCESS_NOT_FOUND);
-		return false;
+		return reply_refusal(request, 403, lasts ? RIGHTS_DENIED : ACCESS_NOT_FOUND);
 	}
 	if (query->until) {
 		topic_subscribe(&query->token, request->credential, false);
@@ -383,17 +382,13 @@ bool query_mode(struct request *request, bool *stale)
 	const bool cached = request_option(request, "cached");
 	int64_t ns = 0;
 
-	if (*most && !parse_duration(most, &ns)) {
-		reply_text(request, 400, "Invalid max_stale value \"%s\"", most);
-		return false;
-	}
+	if (*most && !parse_duration(most, &ns))
+		return reply_refusal(request, 400, "Invalid max_stale value \"%s\"", most);
 	*stale = query_may_be_stale(request);
-	if (*stale && request_option(request, "consistent")) {
-		reply_text(request, 400,
-			   "Cannot specify ?%s with ?consistent, conflicting semantics.",
-			   cached ? "cached" : "stale");
-		return false;
-	}
+	if (*stale && request_option(request, "consistent"))
+		return reply_refusal(request, 400,
+				     "Cannot specify ?%s with ?consistent, conflicting semantics.",
+				     cached ? "cached" : "stale");
 	if (ns > 0 && last_contact() > (uint64_t)ns / 1000000)
 		*stale = false;
 	request->contact = *stale ? last_contact() : 0;
@@ -410,14 +405,10 @@ static bool query_parse(struct query *query, struct request *request)
 
 	if (!query_mode(request, &query->stale))
 		return false;
-	if (*wait && !parse_duration(wait, &ns)) {
-		reply_text(request, 400, "Invalid wait time");
-		return false;
-	}
-	if (*index && !parse_number(index, &query->after)) {
-		reply_text(request, 400, "Invalid index");
-		return false;
-	}
+	if (*wait && !parse_duration(wait, &ns))
+		return reply_refusal(request, 400, "Invalid wait time");
+	if (*index && !parse_number(index, &query->after))
+		return reply_refusal(request, 400, "Invalid index");
 	us = ns > 0 ? MIN((uint64_t)ns / 1000, QUERY_WAIT_MOST) : QUERY_WAIT;
 	/* Consul's jitter, which keeps clients from returning all at once. */
 	if (query->after)

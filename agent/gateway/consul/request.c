@@ -179,7 +179,6 @@ bool request_number(struct request *request, const char *name, uint64_t *number)
 	if (!text || parse_number(text, number))
 		return true;
 	/* Consul's status. */
-	reply_text(request, 500, "Invalid %s: it must be an integer from 0 to %" PRIu64, name,
-		   UINT64_MAX);
-	return false;
+	return reply_refusal(request, 500, "Invalid %s: it must be an integer from 0 to %" PRIu64,
+			     name, UINT64_MAX);
 }

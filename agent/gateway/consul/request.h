@@ -122,6 +122,8 @@ void reply_buffer(struct request *request, unsigned int code, struct buffer *jso
 void reply_bytes(struct request *request, unsigned int code, const char *type, struct bytes body);
 __attribute__((format(printf, 3, 4)))
 void reply_text(struct request *request, unsigned int code, const char *format, ...);
+/* The same, and yields false for a check to return. */
+#define reply_refusal(...) (reply_text(__VA_ARGS__), false)
 void reply_fault(struct request *request, const struct fault *fault);
 /* @error: of the store. */
 void reply_error(struct request *request, int error);

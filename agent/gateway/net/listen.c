@@ -16,6 +16,7 @@
 #include "anonymous.h"
 #include "base/address.h"
 #include "base/say.h"
+#include "base/wrong.h"
 #include "connection.h"
 #include "gateway/dialect.h"
 #include "gateway/privsep/paths.h"
@@ -196,13 +197,10 @@ static int remove_stale(const struct sockaddr_un *address, char *error,
 
 	if (lstat(path, &status))
 		return 0;
-	if (!S_ISSOCK(status.st_mode)) {
-		snprintf(
-			error, size,
-			"Listen = %s: the file exists and is not a socket: move it, or choose another path",
-			path);
-		return EXIT_REFUSES;
-	}
+	if (!S_ISSOCK(status.st_mode))
+		return wrong_with(EXIT_REFUSES, error, size,
+				  "Listen = %s: the file exists and is not a socket: move it, or choose another path",
+				  path);
 	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	result = fd < 0 ? -1 : connect(fd, (const struct sockaddr *)address,
 				       sizeof(*address));
@@ -214,11 +212,9 @@ static int remove_stale(const struct sockaddr_un *address, char *error,
 		close(fd);
 	if (!result)
 		return 0;
-	snprintf(
-		error, size,
-		"Listen = %s: another program listens there: stop it, or choose another path",
-		path);
-	return EXIT_REFUSES;
+	return wrong_with(EXIT_REFUSES, error, size,
+			  "Listen = %s: another program listens there: stop it, or choose another path",
+			  path);
 }
 
 static int open_path(const char *path, char *error, size_t size)
@@ -264,10 +260,9 @@ static int open_port(const char *key, char *const *places, unsigned int n, const
 	const char *should = place_address(text, &address);
 	int fd, result, only;
 
-	if (should) {
-		snprintf(error, size, "%s = %s: this must be %s", key, text, should);
-		return -EXIT_FAILURE;
-	}
+	if (should)
+		return wrong_with(-EXIT_FAILURE, error, size, "%s = %s: this must be %s", key, text,
+				  should);
 	only = has_ipv4_wildcard(places, n, address_port(&address));
 	fd = socket(address.any.sa_family,
 		    SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -375,11 +370,9 @@ static int open_all(struct gateway *gateway, bool monitor, char *const *places, 
 		if (result < 0)
 			return -result;
 		if (watch(gateway, result,
-			  monitor ? WIRE_MONITOR : place_is_tls(text) ? WIRE_TLS : WIRE_PLAIN)) {
-			snprintf(error, size, "%s = %s: %s", key, text,
-				 strerror(errno));
-			return EXIT_FAILURE;
-		}
+			  monitor ? WIRE_MONITOR : place_is_tls(text) ? WIRE_TLS : WIRE_PLAIN))
+			return wrong_with(EXIT_FAILURE, error, size, "%s = %s: %s", key, text,
+					  strerror(errno));
 	}
 	return 0;
 }

@@ -8,6 +8,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 #include "base/plain_text.h"
+#include "base/wrong.h"
 #include "exchange.h"
 #include "gateway/privsep/paths.h"
 #include "options.h"
@@ -135,10 +136,8 @@ static bool exchange_open_keytab(char *error, size_t size)
 		return false;
 	gss_release_cred(&ignored, &keytab);
 	keytab_copy = memfd_create("keytab", MFD_CLOEXEC);
-	if (keytab_copy < 0 || !exchange_copy_keytab()) {
-		snprintf(error, size, "cannot copy KerberosKeytab: %m");
-		return false;
-	}
+	if (keytab_copy < 0 || !exchange_copy_keytab())
+		return wrong_with(false, error, size, "cannot copy KerberosKeytab: %m");
 	snprintf(copy, sizeof(copy), "/proc/self/fd/%d", keytab_copy);
 	return exchange_acquire(copy, error, size);
 }

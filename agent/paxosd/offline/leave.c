@@ -168,8 +168,7 @@ static int leave_clean_up(struct group_state *group, char name[FORMER_NAME_SIZE]
 	    !evidence_cancel(state))
 		return 0;
 unwritten:
-	say_error("%s: cannot set the state aside: %s", directory, strerror(errno));
-	return -1;
+	return say_failed("%s: cannot set the state aside: %s", directory, strerror(errno));
 }
 
 int leave(const struct request *request)

@@ -165,8 +165,8 @@ static bool has_id(struct request *request, size_t length)
 	snprintf(id, sizeof(id), "%.*s", (int)length, request->rest);
 	if (catalog_is_uuid(id))
 		return true;
-	reply_text(request, length ? 500 : 400, "The path must have an ID, which is a UUID");
-	return false;
+	return reply_refusal(request, length ? 500 : 400,
+			     "The path must have an ID, which is a UUID");
 }
 
 static void get_token(struct request *request)
