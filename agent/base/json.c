@@ -96,6 +96,12 @@ void json_put_object(const char *name)
 	begin(name, "{", '}');
 }
 
+void json_put_group(uint64_t group)
+{
+	json_put_object(NULL);
+	json_number("group", group);
+}
+
 void json_put_array(const char *name)
 {
 	begin(name, "[", ']');

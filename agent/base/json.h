@@ -16,6 +16,8 @@
 void json_output(const void *bytes, size_t length);
 
 void json_put_object(const char *name);
+/* Begins an object about a group, whose number comes first. */
+void json_put_group(uint64_t group);
 void json_put_array(const char *name);
 /* Ends the innermost object or array; the outermost ends its line too. */
 void json_end(void);

@@ -121,8 +121,7 @@ static const char *why_stale(const struct outcome *barrier)
 void snapshot_print(uint32_t group, uint64_t slot, uint64_t size, const char *path, bool stale)
 {
 	if (print_json) {
-		json_put_object(NULL);
-		json_number("group", group);
+		json_put_group(group);
 		json_number("slot", slot);
 		json_number("size", size);
 		json_put_string("file", path);

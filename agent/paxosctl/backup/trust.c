@@ -16,8 +16,7 @@ int run_trust(const struct arguments *arguments)
 	if (!answer.disputed)
 		return wrong(arguments, "no state on this member waits for a decision: see paxosctl status");
 	if (print_json) {
-		json_put_object(NULL);
-		json_number("group", group);
+		json_put_group(group);
 		json_bool("trusted", true);
 		json_end();
 	} else {

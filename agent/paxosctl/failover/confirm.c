@@ -247,8 +247,7 @@ int run_confirm(struct store *store)
 	if (!result && inert.mod)
 		result = confirm(store, &inert);
 	if (!result && print_json) {
-		json_put_object(NULL);
-		json_number("group", store->group);
+		json_put_group(store->group);
 		json_bool("changed", inert.mod);
 		json_end();
 	} else if (!result) {

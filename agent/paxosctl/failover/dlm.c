@@ -103,8 +103,7 @@ static void print_as_json(uint32_t group, const char *reason,
 {
 	uint32_t i;
 
-	json_put_object(NULL);
-	json_number("group", group);
+	json_put_group(group);
 	json_put_string("cluster", dlm->cluster);
 	json_number("host", dlm->self);
 	json_bool("armed", dlm->armed);

@@ -149,8 +149,7 @@ static void print_as_json(const struct fence_view *view)
 	struct fence_times times;
 
 	find_times(view, &times);
-	json_put_object(NULL);
-	json_number("group", view->group);
+	json_put_group(view->group);
 	json_bool("maintenance", view->maintenance);
 	if (view->inert.cause)
 		json_put_string("inert", view->inert.why);

@@ -51,8 +51,7 @@ static void print_mode(const struct fence_view *view)
 		      "off");
 		return;
 	}
-	json_put_object(NULL);
-	json_number("group", view->group);
+	json_put_group(view->group);
 	json_bool("maintenance", view->maintenance);
 	json_put_array("unconfirmed");
 	for (i = 0; i < view->n; i++)

@@ -135,8 +135,7 @@ void entry_print_json(const struct entry *entry)
 	char *text = store_text(entry);
 	char ballot[BALLOT_SIZE];
 
-	json_put_object(NULL);
-	json_number("group", entry->group);
+	json_put_group(entry->group);
 	json_number("slot", entry->slot);
 	json_put_string("ballot", print_ballot(ballot, entry->ballot));
 	json_put_string("kind", name_kind(entry->kind));

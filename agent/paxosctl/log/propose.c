@@ -95,8 +95,7 @@ static int print_outcome(uint32_t group, const struct outcome *outcome)
 	char text[DURATION_SIZE];
 
 	if (print_json) {
-		json_put_object(NULL);
-		json_number("group", group);
+		json_put_group(group);
 		json_put_string("outcome", name_outcome(outcome->outcome));
 		json_maybe("slot", outcome->slot);
 		json_maybe("elapsed_ns", outcome->elapsed);

@@ -45,8 +45,7 @@ static int report(const struct arguments *arguments,
 	print_ballot(ballot, state->ballot);
 	view_reason(state, reason);
 	if (print_json) {
-		json_put_object(NULL);
-		json_number("group", state->id);
+		json_put_group(state->id);
 		json_bool("leads", leads(state));
 		json_put_string("ballot", ballot);
 		json_maybe_string("reason", leads(state) ? NULL : reason);
@@ -80,8 +79,7 @@ static int campaign(const struct asking *asking, struct kernel *listener)
 		timeout = 0;
 	} else if (!listener) {
 		if (print_json) {
-			json_put_object(NULL);
-			json_number("group", group);
+			json_put_group(group);
 			json_put_string("done", "campaigns");
 			json_end();
 		}

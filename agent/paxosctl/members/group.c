@@ -313,8 +313,7 @@ static int finish(const struct arguments *arguments, struct kernel *kernel, int 
 	if (result) {
 		result = view_complain(arguments, kernel, group);
 	} else if (print_json) {
-		json_put_object(NULL);
-		json_number("group", group);
+		json_put_group(group);
 		json_put_string("done", done);
 		json_end();
 	}
@@ -434,8 +433,7 @@ int run_group_list(const struct arguments *arguments)
 		state = &views.views[i].state;
 		sodium_bin2hex(cluster, sizeof(cluster), state->cluster, sizeof(state->cluster));
 		if (print_json) {
-			json_put_object(NULL);
-			json_number("group", state->id);
+			json_put_group(state->id);
 			json_put_string("cluster", cluster);
 			json_number("self", state->self);
 			json_number("members", state->n_members);

@@ -64,8 +64,7 @@ static void print_as_json(uint32_t group,
 	const struct control_group_key *member;
 	unsigned int i;
 
-	json_put_object(NULL);
-	json_number("group", group);
+	json_put_group(group);
 	json_put_array("members");
 	for (i = 0; i < answer->n; i++) {
 		member = &answer->members[i];

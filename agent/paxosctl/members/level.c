@@ -22,8 +22,7 @@ static void show_json(const struct group_state *state)
 	const struct group_member *member;
 	unsigned int i;
 
-	json_put_object(NULL);
-	json_number("group", state->id);
+	json_put_group(state->id);
 	json_maybe("level", REPORTED(state, PAXOS_A_LEVEL));
 	json_maybe("all_know", known_to_all(state));
 	json_put_array("members");

@@ -112,8 +112,7 @@ static struct relay_request member_request(uint8_t id, uint8_t role,
 static void json_change(const struct asking *asking, uint8_t id,
 			const struct doing *doing, const struct change *change)
 {
-	json_put_object(NULL);
-	json_number("group", asking->group);
+	json_put_group(asking->group);
 	json_number("member", id);
 	json_put_string("change", doing->done);
 	change_json(change);

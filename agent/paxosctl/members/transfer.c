@@ -22,8 +22,7 @@ static int report(const struct arguments *arguments,
 
 	print_ballot(ballot, state->ballot);
 	if (print_json) {
-		json_put_object(NULL);
-		json_number("group", state->id);
+		json_put_group(state->id);
 		json_number("leader", state->leader);
 		json_bool("transferred", state->leader == to);
 		json_put_string("ballot", ballot);

@@ -37,8 +37,7 @@ static void row_json(const struct bench *bench, const struct group_state *state,
 {
 	size_t i;
 
-	json_put_object(NULL);
-	json_number("group", state->id);
+	json_put_group(state->id);
 	json_number("self", state->self);
 	json_maybe("leader", unless_zero(row->leader));
 	json_maybe_bool("leads", (struct maybe){ row->leader, row->leader == state->self });

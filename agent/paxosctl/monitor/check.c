@@ -171,8 +171,7 @@ static int check_group(const struct group_view *view)
 	const bool wrong = find_problems(view, text) || no_quorum;
 
 	if (print_json) {
-		json_put_object(NULL);
-		json_number("group", state->id);
+		json_put_group(state->id);
 		json_put_string("check", no_quorum ? "no quorum" :
 					 wrong ? "wrong" : "fine");
 		json_maybe_string("reason", wrong ? text : NULL);

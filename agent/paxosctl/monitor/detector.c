@@ -88,8 +88,7 @@ static void print_as_json(uint32_t group, const struct control_detector *answer)
 	const struct detector_settings *settings = &answer->settings;
 	unsigned int i;
 
-	json_put_object(NULL);
-	json_number("group", group);
+	json_put_group(group);
 	json_bool("adaptive", settings->adaptive);
 	json_number("interval_us", settings->interval);
 	json_number("timeout_min_us", settings->timeout_min);

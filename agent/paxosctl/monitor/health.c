@@ -31,8 +31,7 @@ static void json_health(const struct health *health, bool well)
 	const struct group_state *state = &view->state;
 	const struct outcome *outcome = &health->outcome;
 
-	json_put_object(NULL);
-	json_number("group", state->id);
+	json_put_group(state->id);
 	json_bool("healthy", well);
 	json_put_string("outcome", name_outcome(outcome->outcome));
 	json_maybe_string("reason", health_problem(health));

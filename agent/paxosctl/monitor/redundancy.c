@@ -46,8 +46,7 @@ static bool can_stop(const struct group_view *view, unsigned int id)
 		      reason ? "must not stop: " : "can stop", reason ?: "");
 		return !reason;
 	}
-	json_put_object(NULL);
-	json_number("group", view->state.id);
+	json_put_group(view->state.id);
 	json_number("member", id);
 	json_bool("can_stop", !reason);
 	json_maybe_string("reason", reason);

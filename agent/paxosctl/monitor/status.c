@@ -474,8 +474,7 @@ void status_print_json(const struct group_view *view)
 	char cluster[2 * PAXOS_CLUSTER_SIZE + 1];
 	unsigned int i;
 
-	json_put_object(NULL);
-	json_number("group", state->id);
+	json_put_group(state->id);
 	sodium_bin2hex(cluster, sizeof(cluster), state->cluster, sizeof(state->cluster));
 	json_put_string("cluster", cluster);
 	json_number("self", state->self);

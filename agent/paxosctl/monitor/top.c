@@ -151,8 +151,7 @@ static void print_look_json(const struct top_sample *first,
 {
 	unsigned int i;
 
-	json_put_object(NULL);
-	json_number("group", now->view.state.id);
+	json_put_group(now->view.state.id);
 	json_number("interval_ms", (now->at - before->at) / 1000000);
 	json_put_object("per_second");
 	for (i = 0; i < RATES; i++)

@@ -199,8 +199,7 @@ int leave(const struct request *request)
 	    leave_clean_up(&group, name))
 		return -1;
 	if (request->json) {
-		json_put_object(NULL);
-		json_number("group", config->group);
+		json_put_group(config->group);
 		json_number("member", config->self);
 		json_put_string("former", name);
 		json_end();

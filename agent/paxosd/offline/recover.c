@@ -378,8 +378,7 @@ static void print_json(const struct wal_recovery *done, bool before)
 			      ~member_bit(process.config.self);
 	uint8_t id;
 
-	json_put_object(NULL);
-	json_number("group", process.config.group);
+	json_put_group(process.config.group);
 	json_number("member", process.config.self);
 	json_put_string("done", before ? "before" : "now");
 	json_number("time", le64toh(done->time));

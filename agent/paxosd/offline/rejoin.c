@@ -156,8 +156,7 @@ static void tell(const struct request *request, const char *former, bool before)
 
 	wal_cluster_name(cluster, config->cluster);
 	if (request->json) {
-		json_put_object(NULL);
-		json_number("group", config->group);
+		json_put_group(config->group);
 		json_number("member", config->self);
 		json_put_string("cluster", cluster);
 		json_put_string("done", before ? "before" : "now");
