@@ -12,7 +12,6 @@
 #include "dlm.h"
 #include "fence/trial.h"
 #include "hypervisor.h"
-#include "kernel.h"
 #include "lockspaces.h"
 #include "start.h"
 

@@ -4,18 +4,13 @@
  * but not the line, and each error here must quote the line.
  */
 
-#include <ctype.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
-#include <unistd.h>
-#include "base/plain_text.h"
 #include "member/config_keys.h"
 
 #define WINDOW_DEFAULT 1024 /* the kernel's */

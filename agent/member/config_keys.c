@@ -6,7 +6,6 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
-#include <unistd.h>
 #include "base/base64.h"
 #include "base/plain_text.h"
 #include "base/wrong.h"

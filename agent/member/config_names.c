@@ -6,7 +6,6 @@
  */
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 #include "base/whole_file.h"
 #include "member/config_keys.h"
 

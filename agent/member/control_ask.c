@@ -2,7 +2,6 @@
 /* The client's side, for paxosctl and for the metrics thread. */
 #include <endian.h>
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/time.h>

@@ -4,7 +4,6 @@
 #include "agent.h"
 #include "heartbeat/thread.h"
 #include "kernel/consumer.h"
-#include "membership/admission/generation.h"
 #include "membership/fencing.h"
 #include "peer/route.h"
 #include "runtime/systemd.h"

@@ -10,7 +10,6 @@
  *
  * Every set of locks has one encoding only.
  */
-#include <string.h>
 #include "dlm/plock/locks.h"
 
 #define VERSION	1

@@ -9,7 +9,6 @@
 #include "history.h"
 #include "options.h"
 #include "presence.h"
-#include "session.h"
 
 #define TOKENS_MOST 256
 

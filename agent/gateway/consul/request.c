@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include "gateway/aside.h"
-#include "gateway/net/timer.h"
 #include "gateway/refusal.h"
 #include "gateway/store/feed.h"
 #include "request.h"

@@ -2,7 +2,6 @@
 #include "candidate.h"
 #include "gateway/refusal.h"
 #include "services.h"
-#include "gateway/store/space.h"
 #include "txn.h"
 
 /* v3electionpb.Election. observe.c has the call that goes on. */

@@ -10,7 +10,6 @@
 #include <string.h>
 #include "gateway/etcd/grpc/protobuf.h"
 #include "gateway/refusal.h"
-#include "gateway/store/space.h"
 #include "list.h"
 #include "range.h"
 

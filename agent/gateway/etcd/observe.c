@@ -5,7 +5,6 @@
 #include "candidate.h"
 #include "gateway/refusal.h"
 #include "services.h"
-#include "gateway/store/space.h"
 
 /*
  * Observe: tell a client who leads an election, whenever that changes or the leader

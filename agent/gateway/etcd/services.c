@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "answer.h"
 #include "auth/messages.h"
 #include "candidate.h"
 #include "gateway/net/wire.h"

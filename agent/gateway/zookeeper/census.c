@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "census.h"
 #include "feed.h"
-#include "look.h"
 #include "stats.h"
 
 /* @count: those that the scan has found so far, and the changes since its revision */

@@ -7,7 +7,6 @@
 #include "login.h"
 #include "options.h"
 #include "pace.h"
-#include "protocol.h"
 #include "words.h"
 
 uint64_t client_now(const struct client *client)

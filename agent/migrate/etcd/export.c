@@ -8,7 +8,6 @@
 #include <err.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 #include "commands.h"
 #include "gateway/store/space.h"
 #include "migrate/show.h"

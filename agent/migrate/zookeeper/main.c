@@ -11,7 +11,6 @@
 #include "gateway/foreign.h"
 #include "gateway/gateway.h"
 #include "gateway/store/group.h"
-#include "gateway/store/length.h"
 #include "gateway/store/store.h"
 #include "link.h"
 #include "logins.h"

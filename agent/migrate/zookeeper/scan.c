@@ -4,7 +4,6 @@
 #include "copy.h"
 #include "gateway/zookeeper/layout.h"
 #include "gateway/zookeeper/options.h"
-#include "gateway/zookeeper/protocol.h"
 #include "migrate/show.h"
 #include "scan.h"
 #include "source.h"

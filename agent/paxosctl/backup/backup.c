@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* One run of the scheduled backups. */
 #include <errno.h>
-#include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>

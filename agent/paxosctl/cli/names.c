@@ -2,7 +2,6 @@
 #include <arpa/inet.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 #include "kernel.h"
 #include "names.h"
 

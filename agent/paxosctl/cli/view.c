@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include "lib/borrow.h"
-#include "names.h"
 #include "view.h"
 
 int view_parse(struct nlmsghdr *message, struct group_state *state)

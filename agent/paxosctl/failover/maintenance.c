@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* maintenance: suspend fencing on all hosts, and wait until each has confirmed. */
 #include <inttypes.h>
-#include <stdio.h>
-#include <string.h>
 #include "base/config_lines.h"
 #include "fence.h"
 #include "paxosctl/cli/print.h"

@@ -8,7 +8,6 @@
 #include <unistd.h>
 #include <linux/fs.h>
 #include <blkid/blkid.h>
-#include "volume.h"
 #include "volume_disk.h"
 
 #define PATIENCE_MS	3000

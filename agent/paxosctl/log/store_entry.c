@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Entries of the store as text. Only kmod/kv/core knows their format. */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include "kv/core/entry.h"
 #include "paxosctl/store/kv.h"

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Changes of the members: each is a configuration that has to be chosen. */
-#include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include "leader.h"
-#include "paxosctl/cli/names.h"
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 #include "paxosctl/failover/fence.h"

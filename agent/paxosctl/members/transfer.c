@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include "leader.h"
-#include "paxosctl/cli/names.h"
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
 #include "paxosctl/failover/hosts.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Shows what the agent's failure detector thinks, and why. */
-#include <string.h>
 #include "member/control.h"
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"

@@ -2,7 +2,6 @@
 /* Is the group well? Commits a no-op, and shows how long that takes. */
 #include <errno.h>
 #include <inttypes.h>
-#include <string.h>
 #include "base/clock.h"
 #include "bundle.h"
 #include "health.h"

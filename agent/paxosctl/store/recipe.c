@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
-#include "paxosctl/cli/print.h"
 #include "recipe.h"
 
 int check_name(const struct arguments *arguments, const char *name)

@@ -9,7 +9,6 @@
 #include <string.h>
 #include "base/metrics.h"
 #include "base/say.h"
-#include "control/control.h"
 #include "control/metrics.h"
 #include "control/usage.h"
 #include "runtime/progress.h"

@@ -2,7 +2,6 @@
 /* Heartbeats that come: which are believed, and who is told. */
 
 #include <inttypes.h>
-#include <string.h>
 #include "base/say.h"
 #include "heartbeat/thread.h"
 #include "membership/health/health.h"

@@ -4,7 +4,6 @@
  * one. Its state is set aside only after the leader has granted that, as when it starts over.
  */
 
-#include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <sodium.h>

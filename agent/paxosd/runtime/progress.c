@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <inttypes.h>
 #include <pthread.h>
 #include "base/mutex.h"
 #include "base/say.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <arpa/inet.h>
-#include <strings.h>
 #include "define.h"
 #include "gateway/consul/hcl.h"
 #include "gateway/consul/presence.h"

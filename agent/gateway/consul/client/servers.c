@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The members that Servers names, and their addresses. */
-#include <errno.h>
 #include <netdb.h>
 #include <sodium.h>
 #include <stdatomic.h>
 #include <unistd.h>
 #include "base/metrics.h"
-#include "base/plain_text.h"
 #include "base/say.h"
 #include "gateway/net/place.h"
 #include "gateway/worker.h"

@@ -7,7 +7,6 @@
 #include <sodium.h>
 #include <string.h>
 #include "../access.h"
-#include "../feed.h"
 #include "../options.h"
 #include "../presence.h"
 #include "gateway/buffer.h"

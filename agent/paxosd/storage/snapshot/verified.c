@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <pthread.h>
-#include <string.h>
 #include <sys/stat.h>
 #include "storage/snapshot/verified.h"
 

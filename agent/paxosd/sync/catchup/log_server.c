@@ -10,7 +10,6 @@
 #include <unistd.h>
 #include "base/say.h"
 #include "peer/server.h"
-#include "storage/snapshot/content.h"
 #include "storage/snapshot/raw.h"
 #include "storage/snapshot/store.h"
 #include "storage/wal/chosen.h"

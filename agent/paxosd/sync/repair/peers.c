@@ -9,7 +9,6 @@
 #include "snapshot/configuration.h"
 #include "storage/machine.h"
 #include "sync/repair/peers.h"
-#include "sync/replica.h"
 
 #define PATIENCE_MS	10000
 #define CONNECT_MS	2000

@@ -4,7 +4,6 @@
  * damage is repaired while the other copies are still good.
  */
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>

@@ -19,7 +19,6 @@
 #include "base/say.h"
 #include "runtime/progress.h"
 #include "sync/snapshot/advance.h"
-#include "sync/snapshot/unused_store.h"
 
 #define US_PER_S	1000000ULL
 #define YEAR_2025	(1735689600 * US_PER_S)
