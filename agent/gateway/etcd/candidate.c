@@ -11,7 +11,7 @@
 
 #define LEASE_TTL 60		/* seconds, of a lease that the client did not bring */
 #define ID_SIZE	  20		/* "/", 16 digits and a 0 */
-#define ROUND_MAX (64 << 20)	/* bytes of all keys of one lock */
+#define ROUND_MAX (64 << 20)	/* bytes of all keys of one lock or election */
 
 static void look(struct candidate *candidate);
 
@@ -20,7 +20,7 @@ static void release(struct candidate *candidate)
 	hub_leave(&candidate->watcher);
 	store_forget(candidate->gateway->store, &candidate->ask);
 	store_forget(candidate->gateway->store, &candidate->range.scan.ask);
-	arena_free(candidate->arena);
+	arena_free(candidate->range.arena);
 	free(candidate);
 }
 
@@ -179,27 +179,9 @@ static void take_look(struct range *range, const struct paxos_result *answer)
 /* Who is before this one? */
 static void look(struct candidate *candidate)
 {
-	static const struct paxos_result no_memory = { .error = -EMSGSIZE };
-
-	arena_free(candidate->arena);
-	candidate->arena = arena_new(ROUND_MAX);
-	memset(&candidate->request, 0, sizeof(candidate->request));
-	candidate->request.keys_only = true;
-	if (!candidate->arena ||
-	    !candidate_range(candidate->arena, &candidate->name,
-			     &candidate->request)) {
-		fail(candidate, &no_memory);
-		return;
-	}
-	candidate->range = (struct range){
-		.gateway = candidate->gateway,
-		.arena = candidate->arena,
-		.request = &candidate->request,
-		.keep = true,
-		.purpose = READ_LATEST,
-		.done = take_look,
-	};
-	range_read(&candidate->range);
+	candidate->request = (struct api_range_request){ .keys_only = true };
+	candidate_read(&candidate->range, candidate->gateway, &candidate->name,
+		       &candidate->request, take_look);
 }
 
 static uint64_t created(const struct paxos_result *answer)
@@ -339,4 +321,27 @@ bool candidate_range(struct arena *arena, const struct bytes *name,
 	request->range_end = (struct bytes){ .at = at + length,
 					     .length = length };
 	return true;
+}
+
+void candidate_read(struct range *range, struct gateway *gateway, const struct bytes *name,
+		    struct api_range_request *request,
+		    void (*done)(struct range *range, const struct paxos_result *answer))
+{
+	static const struct paxos_result no_memory = { .error = -EMSGSIZE };
+
+	arena_free(range->arena);
+	range->arena = arena_new(ROUND_MAX);
+	if (!range->arena || !candidate_range(range->arena, name, request)) {
+		done(range, &no_memory);
+		return;
+	}
+	*range = (struct range){
+		.gateway = gateway,
+		.arena = range->arena,
+		.request = request,
+		.keep = true,
+		.purpose = READ_LATEST,
+		.done = done,
+	};
+	range_read(range);
 }

@@ -19,7 +19,7 @@
  * @created: the one in which it was created, perhaps by an earlier call
  * @revision: in which it was found to be the first
  * @elected: it is: answer the call; the candidate is freed then
- * @ahead: its key is being deleted, provided that this one still exists; in @arena
+ * @ahead: its key is being deleted, provided that this one still exists; in @range
  */
 struct candidate {
 	struct store_call ask;
@@ -35,7 +35,6 @@ struct candidate {
 
 	struct range range;
 	struct api_range_request request;
-	struct arena *arena;
 	struct watcher watcher;
 	uint8_t bytes[];
 };
@@ -50,5 +49,9 @@ void candidate_gone(struct call *call);
 /* The range of all keys of @name, in memory of @arena; false: there is none. */
 bool candidate_range(struct arena *arena, const struct bytes *name,
 		     struct api_range_request *request);
+/* Read these keys into a new range->arena; the former one is freed. */
+void candidate_read(struct range *range, struct gateway *gateway, const struct bytes *name,
+		    struct api_range_request *request,
+		    void (*done)(struct range *range, const struct paxos_result *answer));
 
 #endif

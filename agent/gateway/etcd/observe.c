@@ -11,8 +11,6 @@
  * says something else.
  */
 
-#define ROUND_MAX (64 << 20)	/* bytes of all keys of one election */
-
 /**
  * struct observer - a client
  * @watcher: of the leader's key, or of all keys if there is no leader
@@ -25,7 +23,6 @@ struct observer {
 	struct gateway *gateway;
 	struct range range;
 	struct api_range_request request;
-	struct arena *arena;
 	bool leader;
 	bool full;
 	uint8_t key[PAXOS_KV_LONG_KEY_MAX];
@@ -39,7 +36,7 @@ static void release(struct observer *observer)
 {
 	hub_leave(&observer->watcher);
 	store_forget(observer->gateway->store, &observer->range.scan.ask);
-	arena_free(observer->arena);
+	arena_free(observer->range.arena);
 	free(observer);
 }
 
@@ -136,27 +133,9 @@ static void take_look(struct range *range, const struct paxos_result *answer)
 /* Who leads? */
 static void look(struct observer *observer)
 {
-	static const struct paxos_result no_memory = { .error = -EMSGSIZE };
-
-	arena_free(observer->arena);
-	observer->arena = arena_new(ROUND_MAX);
-	memset(&observer->request, 0, sizeof(observer->request));
-	observer->request.sort_target = API_BY_CREATE;
-	observer->request.limit = 1;
-	if (!observer->arena || !candidate_range(observer->arena, &observer->name,
-						 &observer->request)) {
-		fail(observer, &no_memory);
-		return;
-	}
-	observer->range = (struct range){
-		.gateway = observer->gateway,
-		.arena = observer->arena,
-		.request = &observer->request,
-		.keep = true,
-		.purpose = READ_LATEST,
-		.done = take_look,
-	};
-	range_read(&observer->range);
+	observer->request = (struct api_range_request){ .sort_target = API_BY_CREATE, .limit = 1 };
+	candidate_read(&observer->range, observer->gateway, &observer->name, &observer->request,
+		       take_look);
 }
 
 void election_observe(struct call *call, const void *message)
