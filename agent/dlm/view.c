@@ -21,11 +21,12 @@ static bool same_hosts(const struct view_host *a, const struct view_host *b)
 }
 
 /*
+ * Did this stay of host @id end without leaving? To be asked once it ended.
  * A host that is in again without having restarted has left in between: its
  * kernel has a lockspace once at most.
  */
-bool view_died(const struct view_keys *keys, uint8_t id,
-	       const struct view_host *host)
+static bool view_died(const struct view_keys *keys, uint8_t id,
+		      const struct view_host *host)
 {
 	const struct view_host *left = &keys->left[id], *in = &keys->in[id];
 

@@ -145,9 +145,6 @@ void view_change(const struct view_keys *keys, const struct view_kernel *kernel,
 		 const struct view_plan *plan, struct view_change *change);
 
 bool view_same(const struct view_host *a, const struct view_host *b);
-/* Did this stay of host @id end without leaving? To be asked once it ended. */
-bool view_died(const struct view_keys *keys, uint8_t id,
-	       const struct view_host *host);
 
 static inline uint64_t view_bit(uint8_t id)
 {

@@ -14,10 +14,8 @@
 #include "offline/first_entry.h"
 #include "storage/former.h"
 
-struct group_state;
 struct request;
 struct wal_recovery;
-
 
 /* What this host is to a quorum of other hosts that its kernel hears. */
 enum switch_part { PART_NONE, PART_NEEDED, PART_SPARE };
