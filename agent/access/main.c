@@ -134,10 +134,9 @@ int main(int argc, char **argv)
 	}
 	say_as(NAME);
 	/* That is how 1.6 served a socket that was open to all users. */
-	if (has_capabilities()) {
-		say_error("must run as the user whose grants it lends, without capabilities. Use " NAME "@USER.socket");
-		return EXIT_REFUSES;
-	}
+	if (has_capabilities())
+		return say_failed_with(EXIT_REFUSES,
+				       "must run as the user whose grants it lends, without capabilities. Use " NAME "@USER.socket");
 	for (;;) {
 		prctl(PR_SET_NAME, NAME);
 		line = accept(SD_LISTEN_FDS_START, NULL, NULL);

@@ -85,5 +85,7 @@ void say_about(int level, struct say_about about, const char *format, ...);
 #define say_notice(...)		say(LOG_NOTICE, __VA_ARGS__)
 /* Say an error, and yield -1 for the caller to return. */
 #define say_failed(...)		(say_error(__VA_ARGS__), -1)
+/* The same, but yields @result. */
+#define say_failed_with(result, ...)	(say_error(__VA_ARGS__), (result))
 
 #endif

@@ -25,8 +25,7 @@ static char error[DAEMON_ERROR];
 
 static int refuse(void)
 {
-	say_error("%s", error);
-	return EXIT_REFUSES;
+	return say_failed_with(EXIT_REFUSES, "%s", error);
 }
 
 static const char *name_of(const char *path)
@@ -99,10 +98,8 @@ static int run(const char *name, bool only_stop)
 		return refuse();
 	say_with_times();
 	session.on_turn = service_turn;
-	if (session_open(name)) {
-		say_error("cannot wait for signals: %m");
-		return EXIT_FAILURE;
-	}
+	if (session_open(name))
+		return say_failed_with(EXIT_FAILURE, "cannot wait for signals: %m");
 	/* A standby may wait for ever, and the boot must not. */
 	sd_notify(0, "READY=1");
 	/* If this fails, service_run() tells the group and tries again. */

@@ -393,10 +393,8 @@ bool service_clean_up(bool persist)
 
 	if (access(service.marker, F_OK))
 		return true;
-	if (settings_read(&left, service.marker, true, error, sizeof(error))) {
-		say_error("%s", error);
-		return false;
-	}
+	if (settings_read(&left, service.marker, true, error, sizeof(error)))
+		return say_failed_with(false, "%s", error);
 	say_warning("an earlier process has left the service running");
 	parts_define(&left, true);
 	session_set_times(left.lease, settings_stop_time(&left));

@@ -71,10 +71,8 @@ int verify(void)
 	/* Without an index it skips nothing. */
 	wal->index = NULL;
 	if (wal_open(wal)) {
-		if (!wal->damaged && !wal->unreadable) {
-			say_error("%s", wal->error);
-			return EXIT_FAILURE;
-		}
+		if (!wal->damaged && !wal->unreadable)
+			return say_failed_with(EXIT_FAILURE, "%s", wal->error);
 		survey();
 		damaged++;
 	}
