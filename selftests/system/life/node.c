@@ -95,6 +95,8 @@ static void agent_says(struct process *process, const char *line)
 	node->started_over |= !!strstr(line, " starts over. ");
 	node->renewed |= !!strstr(line, "this host is generation ");
 	node->skipped |= !!strstr(line, " continues after the snapshot at slot ");
+	if (strstr(line, " runs: incarnation "))
+		node->runs_since = world_now;
 	if (strstr(line, " leads, ballot "))
 		sscanf(line, "paxosd: group 1: member %u", &last_leader);
 	check_journal(node, line);

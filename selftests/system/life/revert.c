@@ -100,14 +100,22 @@ static struct node *victim_take(struct step *step)
 	return node;
 }
 
-/* Other faults may have cut it off, and restarted members, which "could be copies". */
-static bool is_among_strangers(const struct step *step, const struct node *node)
+/*
+ * Restarted members "could be copies". Other faults restart some after the snapshot, and one that
+ * has restarted "in the seconds before" has yet to answer the next question.
+ */
+static bool expects_strangers(const struct step *step, const struct node *node)
 {
-	return step->action->company != QUIET && strstr(node->last_words, "a copy that has run ahead");
+	const struct node *other;
+
+	for_each_member(other)
+		if (other != node && world_now - other->runs_since < 3 * SECOND)
+			return true;
+	return step->action->company != QUIET;
 }
 
 /* Unless it is @noticed in any case, it has until the faults have been over for a while. */
-static void victim_release(struct step *step, struct node *node, bool noticed)
+static void victim_release(struct step *step, struct node *node, bool noticed, bool strangers)
 {
 	const uint64_t since = world_now;
 	struct patience patience = { 0 };
@@ -119,7 +127,8 @@ static void victim_release(struct step *step, struct node *node, bool noticed)
 			fail("host%u has lost its votes with its memory, and nobody stops it", NUMBER(node));
 	if (node->refused) {
 		narrate("host%u says: %s", NUMBER(node), node->last_words);
-		if (cluster_heals_itself() && !is_among_strangers(step, node))
+		if (cluster_heals_itself() &&
+		    !(strangers && strstr(node->last_words, "a copy that has run ahead")))
 			fail("host%u does not return by itself: %s", NUMBER(node), node->last_words);
 		node_rejoin(step, node);
 	}
@@ -148,12 +157,14 @@ bool fault_revert(struct step *step)
 	const bool quiet = step->action->company == QUIET;
 	struct node *node = victim_take(step);
 	struct snapshot *snapshot;
+	bool strangers;
 	uint64_t taken;
 
 	if (!node)
 		return false;
 	snapshot = node_snapshot(node);
 	taken = world_now;
+	strangers = expects_strangers(step, node);
 	narrate("the hypervisor takes a snapshot of host%u, with its memory", NUMBER(node));
 	if (quiet)
 		node_move_on(node);
@@ -165,7 +176,7 @@ bool fault_revert(struct step *step)
 	snapshot_free(snapshot);
 	node_announce_fork(step, node);
 	node_plug_in(step, node);
-	victim_release(step, node, quiet);
+	victim_release(step, node, quiet, strangers);
 	return true;
 }
 
@@ -175,12 +186,14 @@ bool fault_running_clone(struct step *step)
 	struct node *node = victim_take(step);
 	struct snapshot *waiting, *leaving;
 	unsigned int turn, turns;
+	bool strangers;
 	uint64_t taken;
 
 	if (!node)
 		return false;
 	waiting = node_snapshot(node);
 	taken = world_now;
+	strangers = expects_strangers(step, node);
 	narrate("host%u is cloned while it runs, with its memory and address", NUMBER(node));
 	cluster_cloned = true;
 	/* Two up-to-date copies of a leader can choose different values: see "Copied hosts" in limits.md. */
@@ -203,6 +216,6 @@ bool fault_running_clone(struct step *step)
 	}
 	narrate("the other one is switched off");
 	snapshot_free(waiting);
-	victim_release(step, node, false);
+	victim_release(step, node, false, strangers);
 	return true;
 }
