@@ -135,17 +135,15 @@ def test_100000_children():
 def test_a_renewal_outlives_its_connection():
     gateway, = start()
     zk = connect(gateway, timeout=20000)
-    before = gateway.paxosctl("kv", "lease", "list", "--json")
     fault(gateway, "refused keep 100")
     until(lambda: zk.call(ping()) and fault(gateway))
     zk.socket.close()
     until(lambda: "Connections: 1\n" in four_letters(gateway.port, "srvr"))
+    # A renewal leaves no trace in the store, so count the attempts. One may have been under way.
+    hits = fault(gateway)
+    until(lambda: fault(gateway) > hits + 1)
     fault(gateway, "none")
-    until(lambda: renewed(gateway.paxosctl("kv", "lease", "list", "--json")) > renewed(before))
-
-
-def renewed(listing):
-    return json.loads(listing)["renewed"]
+    equal(leases(gateway), 1)
 
 
 main(globals())
