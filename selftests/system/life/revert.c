@@ -29,6 +29,7 @@ struct snapshot *node_snapshot(struct node *node)
 	snapshot_add(snapshot, units, size);
 	snapshot_add(snapshot, &node->active, sizeof(node->active));
 	snapshot_add(snapshot, &node->refused, sizeof(node->refused));
+	snapshot_add(snapshot, node->last_words, sizeof(node->last_words));
 	snapshot_add(snapshot, &node->agent, sizeof(node->agent));
 	snapshot_add(snapshot, node->clients, sizeof(node->clients));
 	return snapshot;
