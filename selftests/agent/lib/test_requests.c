@@ -439,7 +439,7 @@ static void test_leases(void **state)
 	works(REQUEST(KEEP, .lease = lease));
 	run(600);
 	result = works(REQUEST(LEASE, .lease = lease));
-	assert_true(result->ttl == 1000 && result->remaining == 400 && result->renewed == 5);
+	assert_true(result->ttl == 1000 && result->remaining == 400 && result->renewed == lease);
 	submit(&all, REQUEST(LEASES));
 	run(600);
 	assert_ended(&all, 0);

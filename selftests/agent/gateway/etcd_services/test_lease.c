@@ -55,7 +55,7 @@ static void test_keep_alive(void **state)
 	call->method->closed(call);
 	kernel_run();
 	/* What is known of a lease takes one more question. */
-	assert_string_equal(client_said(call), "@13 ID=6; @13 ID=5 TTL=9;end;");
+	assert_string_equal(client_said(call), "@12 ID=6; @12 ID=5 TTL=9;end;");
 	client_end(call);
 	/* One who hangs up while the store is asked. */
 	call = client_call("LeaseKeepAlive", &known);
@@ -80,7 +80,7 @@ static void test_keeps_pass_what_waits(void **state)
 	calls[1] = client_call("Range", &range);
 	calls[2] = client_call("LeaseKeepAlive", &keep);
 	kernel_run();
-	assert_string_equal(client_said(calls[2]), "@12 ID=5 TTL=9;");
+	assert_string_equal(client_said(calls[2]), "@11 ID=5 TTL=9;");
 	kernel_hold(PAXOS_KV_CMD_TXN, false);
 	kernel_hold(PAXOS_KV_CMD_GET, false);
 	kernel_run();
