@@ -177,7 +177,8 @@ refusal_stood() {
 }
 
 a_subsystem_closes_the_store_in_the_middle_of_its_long_entry() {
-	long_entry 5 8
+	long_entry 5 48
+	[ "$kept" -lt "$chosen" ]
 	tell 5 close
 	refusal_stood 5
 	refused 1 'no such key' kv 1 get long
