@@ -249,13 +249,14 @@ is_unheard() {
 		[[ ${BASH_REMATCH[1]} == null || ${BASH_REMATCH[1]} -gt 3000 ]]
 }
 
-# Has every host the same commit, with nothing open after it?
+# Has every host the same commit, with nothing open after it? That is $even_at.
 is_even() {
-	local i json seen commit=''
+	local i json seen
+	even_at=''
 	for i; do
 		read_status "$i" || return
-		read_field commit && [ "$seen" = "${commit:=$seen}" ] || return 1
-		read_field slot && [ "$seen" = "$commit" ] || return 1
+		read_field commit && [ "$seen" = "${even_at:=$seen}" ] || return 1
+		read_field slot && [ "$seen" = "$even_at" ] || return 1
 	done
 }
 
@@ -279,15 +280,24 @@ grows_from() {
 
 # --- Agreement --------------------------------------------------------------
 
+# even_log I: into log-I, up to $even_at. What a client proposed before it was
+# stopped may be chosen later still.
+even_log() {
+	local last
+	log_of "$1" >"$work/log-$1"
+	read -r last _ < <(tail -n 1 "$work/log-$1") || last=0
+	((last <= even_at)) || sed -i "$((even_at + 1)),\$d" "$work/log-$1"
+}
+
 # same_logs I...: all know the same, and it is in order without a gap.
 same_logs() {
 	local i
 	until_true is_even "$@"
-	log_of "$1" >"$work/log-$1"
+	even_log "$1"
 	awk '$1 != NR { print "slot " $1 " in line " NR; exit 1 }' \
 		"$work/log-$1" >&2 || return
 	for i in "${@:2}"; do
-		log_of "$i" >"$work/log-$i"
+		even_log "$i"
 		cmp "$work/log-$1" "$work/log-$i" >&2 || return
 	done
 }
