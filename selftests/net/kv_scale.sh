@@ -1,9 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# What the module does for large stores: keeps overtake long entries and share
-# entries, long reads hold up nobody, many watches wait, and large values reach only
-# readers who know them.
+# What the module does for large stores: keeps overtake long entries, long reads hold
+# up nobody, many watches wait, and large values reach only readers who know them.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"

@@ -4,7 +4,7 @@
 #include "kv/replica/replica.h"
 
 /*
- * Keeps that go through the log in quick succession share an entry. A batch is sent when it is
+ * Keeps in quick succession share a query (keep.c) or an entry. A batch is sent when it is
  * full, when no keep has come for GAP_US, or after WAIT_US.
  *
  * A caller that sends its next keep only after the answer to the last one would
@@ -69,7 +69,7 @@ static int carrier_propose(struct kv_replica *replica, struct carrier *carrier,
 }
 
 /* Propose one entry for @count keeps. @replica was entered, and is left here. */
-void kv_batch_send(struct kv_replica *replica, struct list_head *calls, u32 count)
+void kv_batch_propose(struct kv_replica *replica, struct list_head *calls, u32 count)
 {
 	struct carrier *carrier;
 
@@ -86,6 +86,14 @@ void kv_batch_send(struct kv_replica *replica, struct list_head *calls, u32 coun
 		calls_done(calls, PAXOS_RESULT_NOT_CHOSEN, 0);
 	}
 	kv_replica_leave(replica);
+}
+
+static void batch_send(struct kv_replica *replica, struct list_head *calls, u32 count)
+{
+	if (kv_keeps_ask(replica, calls))
+		kv_replica_leave(replica);
+	else
+		kv_batch_propose(replica, calls, count);
 }
 
 /* Returns how many @calls there are. */
@@ -122,7 +130,7 @@ static enum hrtimer_restart batch_timer(struct hrtimer *timer)
 		hrtimer_start(timer, batch_due(batch), HRTIMER_MODE_ABS_SOFT);
 	spin_unlock_bh(&replica->lock);
 	if (count)
-		kv_batch_send(replica, &calls, count);
+		batch_send(replica, &calls, count);
 	return HRTIMER_NORESTART;
 }
 
@@ -157,12 +165,12 @@ static bool batch_open(struct kv_replica *replica)
 }
 
 /**
- * kv_batch_join() - let a keep share an entry with others
+ * kv_batch_join() - let a keep share a query or an entry with others
  * @call: a keep; its replica is entered
  * @timeout: its time, in ms
  *
  * Context: Any except hard interrupt.
- * Return: true: kv_call_done() will be called. False: the caller proposes it.
+ * Return: true: it is taken over, and will be answered. False: the caller sends it.
  */
 bool kv_batch_join(struct kv_call *call, u32 timeout)
 {
@@ -186,11 +194,11 @@ bool kv_batch_join(struct kv_call *call, u32 timeout)
 	}
 	spin_unlock_bh(&replica->lock);
 	if (count)
-		kv_batch_send(replica, &calls, count);
+		batch_send(replica, &calls, count);
 	return joins;
 }
 
-/* A keep was proposed by itself. The time that this took is no pause between keeps. */
+/* A keep was sent by itself. The time that this took is no pause between keeps. */
 void kv_batch_passed(struct kv_replica *replica)
 {
 	spin_lock_bh(&replica->lock);

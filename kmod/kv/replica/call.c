@@ -25,7 +25,7 @@
 /* room that an answer needs after its pairs */
 #define ANSWER_REST	KV_ANSWER
 
-static void call_put(struct kv_call *call)
+void kv_call_put(struct kv_call *call)
 {
 	if (!refcount_dec_and_test(&call->refs))
 		return;
@@ -60,8 +60,7 @@ static void answer_user(struct paxos_kv *user, struct paxos_kv_request *request,
 }
 
 /* @result: of the entry, which was applied in @slot; or NULL */
-static void call_answer(struct kv_call *call, u8 outcome, u64 slot,
-			const struct kv_result *result)
+void kv_call_answer(struct kv_call *call, u8 outcome, u64 slot, const struct kv_result *result)
 {
 	struct kv_answer *answer = &call->answer;
 	struct sk_buff *skb = answer->skb;
@@ -130,7 +129,7 @@ static void call_list(struct kv_replica *replica, struct kv_call *call, u64 hash
 }
 
 /* The caller takes over the reference of the list, and must answer. */
-static void call_unlist(struct kv_replica *replica, struct kv_call *call)
+void kv_call_unlist(struct kv_replica *replica, struct kv_call *call)
 {
 	lockdep_assert_held(&replica->lock);
 	list_del_init(&call->node);
@@ -145,7 +144,7 @@ static bool call_take(struct kv_replica *replica, struct kv_call *call)
 	spin_lock_bh(&replica->lock);
 	mine = !list_empty(&call->node);
 	if (mine)
-		call_unlist(replica, call);
+		kv_call_unlist(replica, call);
 	spin_unlock_bh(&replica->lock);
 	return mine;
 }
@@ -167,25 +166,13 @@ void kv_call_done(struct kv_call *call, u8 result, u64 slot)
 	mine = !list_empty(&call->node) &&
 	       (!chosen || call->slot <= replica->loaded);
 	if (mine)
-		call_unlist(replica, call);
+		kv_call_unlist(replica, call);
 	spin_unlock_bh(&replica->lock);
 	if (mine) {
-		call_answer(call, chosen ? PAXOS_RESULT_UNKNOWN : result, 0, NULL);
-		call_put(call);
+		kv_call_answer(call, chosen ? PAXOS_RESULT_UNKNOWN : result, 0, NULL);
+		kv_call_put(call);
 	}
-	call_put(call);
-}
-
-/* Instead of that: the leader has renewed its lease, when the slots up to @after were chosen. */
-void kv_call_renewed(struct kv_call *call, u64 after)
-{
-	struct kv_replica *replica = call->replica;
-
-	spin_lock_bh(&replica->lock);
-	call->after = after;
-	WRITE_ONCE(replica->keeps.behind, true);
-	spin_unlock_bh(&replica->lock);
-	call_put(call);
+	kv_call_put(call);
 }
 
 static void call_done(struct paxos_request *request)
@@ -226,14 +213,25 @@ static int call_probe(struct kv_call *call, u32 timeout)
 				      timeout, call->places);
 }
 
+static int keep_propose(struct kv_call *call, const void *bytes, u32 len, u32 timeout)
+{
+	struct kv_replica *replica = call->replica;
+	LIST_HEAD(alone);
+	int err = 0;
+
+	if (kv_batch_join(call, timeout))
+		return 0;
+	list_add_tail(&call->line, &alone);
+	if (!kv_keeps_ask(replica, &alone))
+		err = paxos_propose_reserved(replica->handle, &call->request, bytes, len, timeout,
+					     call->places);
+	kv_batch_passed(replica);
+	return err;
+}
+
 static int call_propose(struct kv_call *call, const void *bytes, u32 len,
 			u32 timeout)
 {
-	struct kv_replica *replica = call->replica;
-	struct paxos_handle *handle = replica->handle;
-	bool keeps = call->lease;
-	int err;
-
 	if (call->len) {
 		if (bytes != call->entry)
 			memcpy(call->entry, bytes, len);
@@ -244,13 +242,10 @@ static int call_propose(struct kv_call *call, const void *bytes, u32 len,
 		kv_upload(call);
 		return 0;
 	}
-	if (keeps && (kv_keeps_join(call, timeout) || kv_batch_join(call, timeout)))
-		return 0;
-	err = paxos_propose_reserved(handle, &call->request, bytes, len, timeout,
-				     call->places);
-	if (keeps)
-		kv_batch_passed(replica);
-	return err;
+	if (call->lease)
+		return keep_propose(call, bytes, len, timeout);
+	return paxos_propose_reserved(call->replica->handle, &call->request, bytes, len, timeout,
+				      call->places);
 }
 
 /**
@@ -292,7 +287,7 @@ int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 		call_list(replica, call, hash);
 	spin_unlock_bh(&replica->lock);
 	if (err) {
-		call_put(call);
+		kv_call_put(call);
 		return err;
 	}
 
@@ -307,11 +302,11 @@ int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 		/* whoever took it out of the list has answered */
 		if (call_take(replica, call)) {
 			user_done(answer->user);
-			call_put(call);
+			kv_call_put(call);
 		} else {
 			err = 0;
 		}
-		call_put(call);
+		kv_call_put(call);
 	}
 	return err;
 }
@@ -333,120 +328,12 @@ static struct kv_call *call_of(struct kv_replica *replica, const void *bytes,
 	list_for_each_entry(call, &replica->calls, node) {
 		if (call->seq != le64_to_cpu(header.seq))
 			continue;
-		call_unlist(replica, call);
+		kv_call_unlist(replica, call);
 		spin_unlock_bh(&replica->lock);
 		return call;
 	}
 	spin_unlock_bh(&replica->lock);
 	return NULL;
-}
-
-/* Take the calls out of the list that are @due by @limits. Returns the first, by their next. */
-static struct kv_call *calls_take(struct kv_replica *replica, const u64 *limits,
-				  bool (*due)(const struct kv_call *call, const u64 *limits))
-{
-	struct kv_call *call, *next, *first = NULL, **last = &first;
-
-	spin_lock_bh(&replica->lock);
-	list_for_each_entry_safe(call, next, &replica->calls, node) {
-		if (!due(call, limits))
-			continue;
-		call_unlist(replica, call);
-		*last = call;
-		last = &call->next;
-	}
-	spin_unlock_bh(&replica->lock);
-	return first;
-}
-
-/* Answer keeps that have succeeded, unless their leases have ended here since. */
-static void calls_answer_kept(struct kv_call *call)
-{
-	struct kv_result result;
-	struct kv_call *next;
-
-	for (; call; call = next) {
-		const struct kv_store *store = call->replica->store;
-
-		next = call->next;
-		if (kv_lease_find(store, call->lease))
-			result = (struct kv_result){ .lease = call->lease };
-		else
-			result = (struct kv_result){ .status = KV_NO_LEASE };
-		call_answer(call, PAXOS_RESULT_CHOSEN, store->applied, &result);
-		call_put(call);
-	}
-}
-
-static bool call_kept(const struct kv_call *call, const u64 *entry)
-{
-	const u64 seq = entry[0], ahead = entry[1];
-	const struct kv_lease *lease;
-
-	if (call->seq != seq)
-		return false;
-	lease = ahead ? kv_lease_find(call->replica->store, call->lease) : NULL;
-	return !ahead || (lease && lease->ahead == ahead);
-}
-
-/**
- * kv_calls_kept() - answer the keeps of an entry of this host
- * @replica: locked
- * @seq: of the entry
- * @ahead: 0: it was just applied. Otherwise it is yet to be applied in this slot,
- *         and only the keeps are answered that kv_ahead() has found to succeed
- */
-void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead)
-{
-	lockdep_assert_held(&replica->mutex);
-	calls_answer_kept(calls_take(replica, (u64[]){ seq, ahead }, call_kept));
-}
-
-static bool call_caught_up(const struct kv_call *call, const u64 *ahead)
-{
-	struct kv_replica *replica = call->replica;
-
-	if (call->after <= replica->store->applied)
-		return call->after;
-	if (call->after <= *ahead && kv_lease_find(replica->store, call->lease)) {
-		replica->overtook = max(replica->overtook, call->after);
-		return true;
-	}
-	WRITE_ONCE(replica->keeps.behind, true);
-	return false;
-}
-
-/**
- * kv_calls_renewed() - answer keeps that the leader has renewed in memory
- * @replica: locked
- * @ahead: 0, or the slot up to which keeps may overtake
- *
- * A holder looks for its keys in this store after a keep. So that succeeds only while this
- * host keeps up with the leader, as it would if it went through the log.
- */
-void kv_calls_renewed(struct kv_replica *replica, u64 ahead)
-{
-	lockdep_assert_held(&replica->mutex);
-	if (xchg(&replica->keeps.behind, false))
-		calls_answer_kept(calls_take(replica, &ahead, call_caught_up));
-}
-
-static bool call_overdue(const struct kv_call *call, const u64 *now)
-{
-	return call->shares && !call->slot && *now >= call->until;
-}
-
-/* A keep whose time is over does not wait for the rest of its batch, or for this host. */
-void kv_calls_tick(struct kv_replica *replica)
-{
-	const u64 now = kv_now_ms();
-	struct kv_call *call, *next;
-
-	for (call = calls_take(replica, &now, call_overdue); call; call = next) {
-		next = call->next;
-		call_answer(call, PAXOS_RESULT_UNKNOWN, 0, NULL);
-		call_put(call);
-	}
 }
 
 static void call_relist(struct kv_replica *replica, struct kv_call *call)
@@ -547,11 +434,11 @@ static void call_clear(struct kv_call *call)
 	struct kv_call *again = now < call->until ? call_again(call, NULL, 0) : NULL;
 
 	if (!again) {
-		call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
+		kv_call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
 	} else if (call_resume(again, call->until - now)) {
 		call_take(call->replica, again);
-		call_answer(again, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
-		call_put(again);
+		kv_call_answer(again, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
+		kv_call_put(again);
 	}
 }
 
@@ -576,13 +463,12 @@ u64 kv_calls_resume(struct kv_replica *replica)
 		now = kv_now_ms();
 		if (!kv_can_fit(store, call->need)) {
 			call_take(replica, call);
-			call_answer(call, PAXOS_RESULT_CHOSEN, call->refused,
-				    &refusal);
-			call_put(call);
+			kv_call_answer(call, PAXOS_RESULT_CHOSEN, call->refused, &refusal);
+			kv_call_put(call);
 		} else if (now >= call->until) {
 			call_take(replica, call);
-			call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
-			call_put(call);
+			kv_call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
+			kv_call_put(call);
 		} else if (ahead > store->limit / 8 ||
 			   store->used + ahead + call->need > store->limit ||
 			   call_resume(call, call->until - now)) {
@@ -706,15 +592,15 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 		stands = kv_pass_applied(call->answer.pass, replica->store, result);
 	/* it would take a missing pair for a missing key, and an error for no change */
 	if (err || (finding.refused && !result->status))
-		call_answer(call, PAXOS_RESULT_UNKNOWN, slot, NULL);
+		kv_call_answer(call, PAXOS_RESULT_UNKNOWN, slot, NULL);
 	else if (cleared)
 		call_clear(call);
 	else if (result->status == KV_INCOMPLETE || !stands)
-		call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
+		kv_call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
 	else if (result->status != KV_NO_SPACE ||
 		 !call_park(call, slot, bytes, len, result->need))
-		call_answer(call, PAXOS_RESULT_CHOSEN, slot, result);
-	call_put(call);
+		kv_call_answer(call, PAXOS_RESULT_CHOSEN, slot, result);
+	kv_call_put(call);
 	return err;
 }
 
@@ -760,12 +646,12 @@ void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 		spin_lock_bh(&replica->lock);
 		call = first_call(replica, user, request);
 		if (call)
-			call_unlist(replica, call);
+			kv_call_unlist(replica, call);
 		spin_unlock_bh(&replica->lock);
 		if (!call)
 			return;
-		call_answer(call, PAXOS_RESULT_UNKNOWN, 0, NULL);
-		call_put(call);
+		kv_call_answer(call, PAXOS_RESULT_UNKNOWN, 0, NULL);
+		kv_call_put(call);
 	}
 }
 
@@ -802,11 +688,11 @@ void kv_calls_loaded(struct kv_replica *replica, u64 slot)
 		replica->loaded = slot;
 		call = passed_call(replica);
 		if (call)
-			call_unlist(replica, call);
+			kv_call_unlist(replica, call);
 		spin_unlock_bh(&replica->lock);
 		if (call) {
-			call_answer(call, PAXOS_RESULT_UNKNOWN, 0, NULL);
-			call_put(call);
+			kv_call_answer(call, PAXOS_RESULT_UNKNOWN, 0, NULL);
+			kv_call_put(call);
 		}
 	} while (call);
 }

@@ -4,8 +4,8 @@
 
 /*
  * Keeps are first put to the leader, as a query that lists their leases: see reign.c. Those that
- * it does not renew go through the log. None waits for others to come, but those that find
- * FLYING_MAX queries under way share the next one.
+ * it does not renew go through the log. A batch shares a query, and so do the keeps that find
+ * FLYING_MAX queries under way.
  */
 #define FLYING_MAX	16
 #define QUERY_MS	2000	/* at most, and half of a keep's time: the rest is for the log */
@@ -22,6 +22,126 @@ struct keep_query {
 	__le64 leases[];
 };
 
+/* The leader has renewed the lease of @call, when the slots up to @after were chosen. */
+static void call_renewed(struct kv_call *call, u64 after)
+{
+	struct kv_replica *replica = call->replica;
+
+	spin_lock_bh(&replica->lock);
+	call->after = after;
+	WRITE_ONCE(replica->keeps.behind, true);
+	spin_unlock_bh(&replica->lock);
+	kv_call_put(call);
+}
+
+/* Take the calls out of the list that are @due by @limits. Returns the first, by their next. */
+static struct kv_call *calls_take(struct kv_replica *replica, const u64 *limits,
+				  bool (*due)(const struct kv_call *call, const u64 *limits))
+{
+	struct kv_call *call, *next, *first = NULL, **last = &first;
+
+	spin_lock_bh(&replica->lock);
+	list_for_each_entry_safe(call, next, &replica->calls, node) {
+		if (!due(call, limits))
+			continue;
+		kv_call_unlist(replica, call);
+		*last = call;
+		last = &call->next;
+	}
+	spin_unlock_bh(&replica->lock);
+	return first;
+}
+
+/* Answer keeps that have succeeded, unless their leases have ended here since. */
+static void calls_answer_kept(struct kv_call *call)
+{
+	struct kv_result result;
+	struct kv_call *next;
+
+	for (; call; call = next) {
+		const struct kv_store *store = call->replica->store;
+
+		next = call->next;
+		if (kv_lease_find(store, call->lease))
+			result = (struct kv_result){ .lease = call->lease };
+		else
+			result = (struct kv_result){ .status = KV_NO_LEASE };
+		kv_call_answer(call, PAXOS_RESULT_CHOSEN, store->applied, &result);
+		kv_call_put(call);
+	}
+}
+
+static bool call_kept(const struct kv_call *call, const u64 *entry)
+{
+	const u64 seq = entry[0], ahead = entry[1];
+	const struct kv_lease *lease;
+
+	if (call->seq != seq)
+		return false;
+	lease = ahead ? kv_lease_find(call->replica->store, call->lease) : NULL;
+	return !ahead || (lease && lease->ahead == ahead);
+}
+
+/**
+ * kv_calls_kept() - answer the keeps of an entry of this host
+ * @replica: locked
+ * @seq: of the entry
+ * @ahead: 0: it was just applied. Otherwise it is yet to be applied in this slot,
+ *         and only the keeps are answered that kv_ahead() has found to succeed
+ */
+void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead)
+{
+	lockdep_assert_held(&replica->mutex);
+	calls_answer_kept(calls_take(replica, (u64[]){ seq, ahead }, call_kept));
+}
+
+static bool call_caught_up(const struct kv_call *call, const u64 *ahead)
+{
+	struct kv_replica *replica = call->replica;
+
+	if (call->after <= replica->store->applied)
+		return call->after;
+	if (call->after <= *ahead && kv_lease_find(replica->store, call->lease)) {
+		replica->overtook = max(replica->overtook, call->after);
+		return true;
+	}
+	WRITE_ONCE(replica->keeps.behind, true);
+	return false;
+}
+
+/**
+ * kv_calls_renewed() - answer keeps that the leader has renewed in memory
+ * @replica: locked
+ * @ahead: 0, or the slot up to which keeps may overtake
+ *
+ * A holder looks for its keys in this store after a keep. So that succeeds only while this
+ * host keeps up with the leader, as it would if it went through the log.
+ */
+void kv_calls_renewed(struct kv_replica *replica, u64 ahead)
+{
+	lockdep_assert_held(&replica->mutex);
+	if (xchg(&replica->keeps.behind, false))
+		calls_answer_kept(calls_take(replica, &ahead, call_caught_up));
+}
+
+static bool call_overdue(const struct kv_call *call, const u64 *now)
+{
+	return call->shares && !call->slot && *now >= call->until;
+}
+
+/* A keep whose time is over does not wait for the rest of its batch, or for this host. */
+void kv_calls_tick(struct kv_replica *replica)
+{
+	const u64 now = kv_now_ms();
+	struct kv_call *call, *next;
+
+	for (call = calls_take(replica, &now, call_overdue); call; call = next) {
+		next = call->next;
+		kv_call_answer(call, PAXOS_RESULT_UNKNOWN, 0, NULL);
+		kv_call_put(call);
+	}
+}
+
 /* Each of @calls that has a bit in @renewed is done with; the others go through the log. */
 static void keeps_end(struct kv_replica *replica, struct list_head *calls, u64 renewed, u64 slot)
 {
@@ -34,7 +154,7 @@ static void keeps_end(struct kv_replica *replica, struct list_head *calls, u64 r
 			kv_call_done(call, PAXOS_RESULT_UNKNOWN, 0);
 		} else if (renewed & BIT_ULL(i++)) {
 			list_del(&call->line);
-			kv_call_renewed(call, slot);
+			call_renewed(call, slot);
 		} else {
 			left++;
 		}
@@ -42,12 +162,12 @@ static void keeps_end(struct kv_replica *replica, struct list_head *calls, u64 r
 	if (entered && renewed)
 		queue_work(replica->queue, &replica->keeps.work);
 	if (left)
-		kv_batch_send(replica, calls, left);
+		kv_batch_propose(replica, calls, left);
 	else if (entered)
 		kv_replica_leave(replica);
 }
 
-static void keeps_ask(struct kv_replica *replica, bool probe);
+static void keeps_send(struct kv_replica *replica, bool probe);
 
 static void query_done(struct paxos_request *request)
 {
@@ -68,7 +188,7 @@ static void query_done(struct paxos_request *request)
 	spin_unlock_bh(&replica->lock);
 	keeps_end(replica, &query->calls, answered ? query->query.answer : 0, request->slot);
 	kfree(query);
-	keeps_ask(replica, false);
+	keeps_send(replica, false);
 }
 
 /* Unless this fails, it takes over @calls. */
@@ -107,7 +227,7 @@ static int query_send(struct kv_replica *replica, struct list_head *calls, u32 c
 }
 
 /* Send the keeps that wait, as far as there are places. With @probe, at least an empty query. */
-static void keeps_ask(struct kv_replica *replica, bool probe)
+static void keeps_send(struct kv_replica *replica, bool probe)
 {
 	struct kv_keeps *keeps = &replica->keeps;
 
@@ -132,27 +252,36 @@ static void keeps_ask(struct kv_replica *replica, bool probe)
 	spin_unlock_bh(&replica->lock);
 }
 
-/* As kv_batch_join(), but kv_call_renewed() may be called instead. */
-bool kv_keeps_join(struct kv_call *call, u32 timeout)
+/**
+ * kv_keeps_ask() - put keeps to the leader
+ * @replica: entered
+ * @calls: by their line
+ *
+ * Return: true: they are taken over, and will be answered. False: the caller proposes them.
+ */
+bool kv_keeps_ask(struct kv_replica *replica, struct list_head *calls)
 {
-	struct kv_replica *replica = call->replica;
+	const u64 now = kv_now_ms();
+	struct kv_call *call, *next;
 
 	/* without a quorum the caller should hear the reason, and at once */
 	if (!READ_ONCE(replica->keeps.asks) || !READ_ONCE(replica->quorum))
 		return false;
 	spin_lock_bh(&replica->lock);
-	call->shares = true;
-	call->asks_until = kv_now_ms() + min_t(u32, timeout / 2, QUERY_MS);
-	list_add_tail(&call->line, &replica->keeps.waiting);
+	list_for_each_entry_safe(call, next, calls, line) {
+		call->shares = true;
+		call->asks_until = min(now + QUERY_MS, (now + call->until) / 2);
+		list_move_tail(&call->line, &replica->keeps.waiting);
+	}
 	spin_unlock_bh(&replica->lock);
-	keeps_ask(replica, false);
+	keeps_send(replica, false);
 	return true;
 }
 
 /* Have a query under way. It tells the leader that leases are in use, and finds a vacancy. */
 void kv_keeps_probe(struct kv_replica *replica)
 {
-	keeps_ask(replica, true);
+	keeps_send(replica, true);
 }
 
 static void keeps_work(struct work_struct *work)

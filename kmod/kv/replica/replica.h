@@ -338,13 +338,12 @@ void kv_user_calls_end(const struct paxos_kv *kv,
 		       const struct paxos_kv_request *request);
 /* call.c: any context but hard interrupt */
 void kv_call_done(struct kv_call *call, u8 result, u64 slot);
-void kv_call_renewed(struct kv_call *call, u64 after);
+void kv_call_answer(struct kv_call *call, u8 outcome, u64 slot, const struct kv_result *result);
+void kv_call_put(struct kv_call *call);
 /* call.c: kv_replica.lock held */
 u64 kv_seq_next(struct kv_replica *replica, u64 hash);
+void kv_call_unlist(struct kv_replica *replica, struct kv_call *call);
 /* call.c: process context, kv_replica.mutex held */
-void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead);
-void kv_calls_renewed(struct kv_replica *replica, u64 ahead);
-void kv_calls_tick(struct kv_replica *replica);
 void kv_calls_end(struct kv_replica *replica, const struct paxos_kv *user,
 		  const struct paxos_kv_request *request);
 int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
@@ -352,11 +351,15 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 u64 kv_calls_resume(struct kv_replica *replica);
 void kv_calls_loaded(struct kv_replica *replica, u64 slot);
 
+/* keep.c: process context, kv_replica.mutex held */
+void kv_calls_kept(struct kv_replica *replica, u64 seq, u64 ahead);
+void kv_calls_renewed(struct kv_replica *replica, u64 ahead);
+void kv_calls_tick(struct kv_replica *replica);
 /* keep.c, batch.c, upload.c: any context but hard interrupt */
 void kv_keeps_init(struct kv_keeps *keeps);
-bool kv_keeps_join(struct kv_call *call, u32 timeout);
+bool kv_keeps_ask(struct kv_replica *replica, struct list_head *calls);
 void kv_keeps_probe(struct kv_replica *replica);
-void kv_batch_send(struct kv_replica *replica, struct list_head *calls, u32 count);
+void kv_batch_propose(struct kv_replica *replica, struct list_head *calls, u32 count);
 void kv_batch_init(struct kv_batch *batch);
 bool kv_batch_join(struct kv_call *call, u32 timeout);
 void kv_batch_passed(struct kv_replica *replica);

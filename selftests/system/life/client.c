@@ -9,6 +9,7 @@
  *	client import N SIZE KEYS MS	keeps N puts under way for so long; prints bytes a second, and failures
  *	client timed MS [RESERVE]	writes a small key now and then for so long; prints the longest write in ms
  *	client put KEY	writes one large value
+ *	client leases N	keeps N leases of 3 s in quick succession, five times
  *	client lock	takes and releases a lock for ever
  *	client hold	takes a lock of its host's own, prints a line, and exits when it loses it
  *	client ledger	compares all keys that were written once with what was acknowledged
@@ -327,6 +328,26 @@ static int write_timed(uint64_t duration, unsigned int reserve)
 	return 0;
 }
 
+static int keep_leases(unsigned int count)
+{
+	struct paxos_request request = { .op = PAXOS_OP_GRANT, .ttl = 3000 };
+	uint64_t *leases = calloc(count, sizeof(*leases));
+	unsigned int i;
+
+	for (i = 0; i < count; i++)
+		leases[i] = paxos_call(client, &request)->lease;
+	for (i = 0; i < 5 * count; i++, proposals_open++) {
+		request = (struct paxos_request){ .op = PAXOS_OP_KEEP, .lease = leases[i % count] };
+		paxos_submit(client, &request, import_ends, NULL);
+		paxos_client_dispatch(client, 0);
+		poll(NULL, 0, i % count ? 1 : 1000);
+	}
+	while (proposals_open)
+		paxos_client_dispatch(client, -1);
+	free(leases);
+	return import_failures;
+}
+
 /* By this host's clock, so that the work goes on after a pause. */
 static uint64_t own_time(void)
 {
@@ -462,6 +483,8 @@ int main(int argc, char **argv)
 		return write_timed(atoi(argv[2]) * MILLISECOND, argc > 3 ? atoi(argv[3]) : 0);
 	if (!strcmp(argv[1], "put"))
 		return put_large(argv[2]) ? 1 : 0;
+	if (!strcmp(argv[1], "leases"))
+		return !!keep_leases(atoi(argv[2]));
 	if (!strcmp(argv[1], "lock"))
 		use_lock();
 	if (!strcmp(argv[1], "hold"))

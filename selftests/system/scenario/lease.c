@@ -145,6 +145,14 @@ SCENARIO(renewals_write_nothing_and_outlast_a_stall_of_all_disks)
 	}
 }
 
+SCENARIO(keeps_in_quick_succession_share_queries)
+{
+	found_idle("");
+	ON(2, "client leases 100");
+	/* 500 keeps, each for two other members */
+	CHECK(number_after(look(NODE(2), "paxosctl -j stats -g 1"), "\"query-out\":") < 250);
+}
+
 SCENARIO(a_leader_that_is_cut_off_renews_nothing)
 {
 	struct lease *lease;
