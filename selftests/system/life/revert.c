@@ -103,14 +103,14 @@ static struct node *victim_take(struct step *step)
 
 /*
  * Restarted members "could be copies". Other faults restart some after the snapshot, and one that
- * has restarted "in the seconds before" has yet to answer the next question.
+ * has restarted "in the second before" may have yet to answer the next question.
  */
 static bool expects_strangers(const struct step *step, const struct node *node)
 {
 	const struct node *other;
 
 	for_each_member(other)
-		if (other != node && world_now - other->runs_since < 3 * SECOND)
+		if (other != node && world_now - other->runs_since < SECOND)
 			return true;
 	return step->action->company != QUIET;
 }

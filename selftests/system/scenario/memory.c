@@ -72,6 +72,30 @@ SCENARIO(it_returns_though_the_others_have_restarted)
 	check_fine();
 }
 
+SCENARIO(and_though_they_had_just_restarted_before_the_snapshot)
+{
+	struct snapshot *snapshot;
+
+	hosts[3].revertible = true;
+	found(3, "");
+	for (unsigned int host = 1; host <= 2; host++) {
+		service_stop(NODE(host));
+		ON(host, "paxosctl group del 1");
+		service_start(NODE(host));
+	}
+	task_sleep(SECOND / 2);
+	snapshot = node_snapshot(NODE(3));
+	insist(NULL, NODE(3), "paxosctl kv put later x");
+	task_sleep(10 * SECOND);
+	host_isolate(&hosts[3], 1);
+	node_resume(NODE(3), snapshot, false);
+	NODE(3)->wounded = true;
+	task_sleep(6 * SECOND);
+	host_isolate(&hosts[3], -1);
+	UNTIL(NODE(3)->renewed || NODE(3)->refused);
+	CHECK(NODE(3)->renewed);
+}
+
 /* The log still has the addresses of the former network. */
 SCENARIO(so_does_a_later_generation_after_all_hosts_have_moved)
 {
