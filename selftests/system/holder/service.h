@@ -45,6 +45,7 @@ struct app {
  * @busy: a runbook has it
  * @ailments: by the host's number: how many faults cause each
  * @troubled: by the host's number: when a unit last crashed there, or an ailment began or ended
+ * @prefers: it may have a preferred host
  */
 struct service {
 	char name[16], path[NAME_SIZE], marker[NAME_SIZE];
@@ -55,7 +56,7 @@ struct service {
 	char parts[200];
 	const char *address, *lines;
 	uint64_t longest;
-	bool checked, defined, busy;
+	bool checked, defined, busy, prefers;
 	unsigned int ailments[HOSTS_MAX + 1][AILMENTS];
 	uint64_t troubled[HOSTS_MAX + 1];
 };

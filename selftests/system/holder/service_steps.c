@@ -135,9 +135,10 @@ static bool runbook_move_service(struct step *step)
 
 static bool runbook_prefer(struct step *step)
 {
-	const struct service *service = service_pick(step);
+	struct service *service = service_pick(step);
 	const struct node *to = node_pick(step, VOTER, NULL);
 
+	service->prefers = true;
 	if (run(step, console_pick(step), "paxosctl failover prefer %s host%u", service->name, NUMBER(to))->status)
 		return false;
 	task_sleep(pick_duration(step));

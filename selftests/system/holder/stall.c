@@ -42,15 +42,29 @@ bool fault_stall(struct step *step)
 	return true;
 }
 
+/* A slow disk may still be finishing its last request, and a lock does not wait for that. */
 static struct process *lock_take(struct node *node)
 {
 	struct process *client = command_start(node, "client hold");
 	struct patience patience = { 0 };
 
-	while (!client->out.length)
+	while (!client->out.length) {
 		if (!patience_left(&patience))
-			fail("host%u does not get a lock of its own", NUMBER(node));
+			fail("host%u does not get a lock of its own: %s", NUMBER(node), last_line(client));
+		if (client->ended && !client->out.length)
+			client = command_start(node, "client hold");
+	}
 	return client;
+}
+
+/* A preferred host takes a service back in its own time. */
+static void preference_drop(struct step *step, struct service *service)
+{
+	if (!service->defined || !service->prefers)
+		return;
+	insist(NULL, node_pick(step, VOTER, NULL), "paxosctl failover prefer %s none", service->name);
+	service->prefers = false;
+	task_sleep(AFTERMATH);
 }
 
 static void holdings_note(struct holdings *holdings)
@@ -99,8 +113,11 @@ bool check_stall(struct step *step)
 {
 	struct holdings holdings = { 0 };
 	const struct node *node;
+	struct service *service;
 	uint64_t end;
 
+	for_each_service(service)
+		preference_drop(step, service);
 	holdings_note(&holdings);
 	task_sleep(SECOND + pick(step, 2 * SECOND));
 	resets_forbidden = "in a stall of all log disks";

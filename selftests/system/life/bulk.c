@@ -31,6 +31,7 @@ bool fault_bulk_writer(struct step *step)
 	if (runs || !node || !node->host->kernel)
 		return false;
 	runs = true;
+	settings.imported |= command != commands[0];
 	narrate("all disks write %u MB/s for %.3f s, while host%u runs: %s", rate / 1000000,
 		(double)duration / SECOND, NUMBER(node), command);
 	disks_limit(rate);

@@ -67,7 +67,7 @@ void check_exit(const struct node *node, int status)
 		     node->last_words);
 }
 
-/* The smallest disks make the log turn over quickly. They earn a warning, and ballast may, too. */
+/* The smallest disks make the log turn over quickly. They earn a warning, and a full store may, too. */
 static bool is_expected(const char *warning)
 {
 	static const char small[] = "the log's disk is too small";
@@ -76,7 +76,8 @@ static bool is_expected(const char *warning)
 	for_each_holder(holder)
 		if (holder->used && holder->expects && holder->expects(warning))
 			return true;
-	return (settings.capacity < SMALL_DISK || settings.ballast) && !strncmp(warning, small, strlen(small));
+	return (settings.capacity < SMALL_DISK || settings.ballast || (settings.imported && settings.sizes[0])) &&
+	       !strncmp(warning, small, strlen(small));
 }
 
 static bool has_only_expected_warnings(const struct process *said)

@@ -56,14 +56,14 @@ struct step {
  * A scenario may found a cluster @leaderless, which does not reach the feature level.
  * With @default_encryption, the files have no Encryption line.
  * With @never_paused, the hosts keep the promise of NeverPaused. For @holders, see struct holder.
- * No runbook leaves fewer than @voters_min voters.
+ * No runbook leaves fewer than @voters_min voters. @imported: a bulk writer has used the store.
  */
 extern struct settings {
 	unsigned int founders, newcomers, voters_min;
 	const char *sizes;
 	uint64_t capacity, think;
 	unsigned int value_size, ballast;
-	bool one_file, manual, default_encryption, never_paused, holders, leaderless;
+	bool one_file, manual, default_encryption, never_paused, holders, leaderless, imported;
 } settings;
 
 static inline uint64_t pick(struct step *step, uint64_t bound)
