@@ -179,12 +179,12 @@ const struct command commands[] = {
 	},
 	{
 		.name = "kv lease",
-		.operands = "grant|keep|revoke|list",
+		.operands = "grant|keep|revoke|show|list",
 		.least = 1,
 		.most = 2,
 		.summary = "Grant, keep, revoke or list leases",
-		.about = "grant TTL, keep ID, revoke ID, or list. A lease that is not renewed (keep)\n"
-			 "within its TTL expires, and its keys are deleted.",
+		.about = "grant TTL, keep ID, revoke ID, show ID, or list. A lease that is not renewed\n"
+			 "(keep) within its TTL expires, and its keys are deleted. show says how soon.",
 		.options = kv_lease_options,
 		.run = run_kv_lease,
 	},

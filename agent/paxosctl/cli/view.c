@@ -549,6 +549,8 @@ static int complain_of(const struct arguments *arguments,
 	char advice[320], about[32] = "";
 
 	advise(advice, sizeof(advice), kernel, &failure, group);
+	if (failure.error == ENOENT && strstr(failure.sentence, failure.blame))
+		*failure.blame = '\0';
 	if (group)
 		snprintf(about, sizeof(about), "group %u: ", group);
 	return wrong(arguments, "%s%s%s%s%s%s%s", about,

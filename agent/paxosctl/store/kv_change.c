@@ -399,13 +399,19 @@ int run_kv_history(const struct arguments *arguments)
 
 static bool print_lease(void *arg, const struct paxos_result *one)
 {
-	(void)arg;
+	const struct paxos_request *request = arg;
+
 	if (print_json) {
 		json_put_object(NULL);
 		json_number("lease", one->lease);
 		json_number("ttl_ms", one->ttl);
 		json_number("renewed", one->renewed);
+		if (request->lease)
+			json_number("remaining_ms", one->remaining);
 		json_end();
+	} else if (request->lease) {
+		print("%" PRIu64 "  %" PRIu64 " ms, of which %" PRIu64 " remain\n",
+		      one->lease, one->ttl, one->remaining);
 	} else {
 		print("%" PRIu64 "  %" PRIu64 " ms, renewed in revision %" PRIu64 "\n",
 		      one->lease, one->ttl, one->renewed);
@@ -413,9 +419,10 @@ static bool print_lease(void *arg, const struct paxos_result *one)
 	return true;
 }
 
-static int list_leases(const struct arguments *arguments)
+/* The lease with @id; 0: all. */
+static int show_leases(const struct arguments *arguments, uint64_t id)
 {
-	const struct paxos_request request = { .op = PAXOS_OP_LEASES };
+	struct paxos_request request = { .op = id ? PAXOS_OP_LEASE : PAXOS_OP_LEASES, .lease = id };
 	struct store store;
 	int result;
 
@@ -423,8 +430,12 @@ static int list_leases(const struct arguments *arguments)
 		return EXIT_ERROR;
 	result = argument(arguments, "serializable") ? EXIT_FINE :
 		 store_call(&store, &(struct paxos_request){ .op = PAXOS_OP_BARRIER });
-	if (!result) {
-		store.result = paxos_call_each(store.client, &request, print_lease, NULL);
+	if (!result && id) {
+		result = store_call(&store, &request);
+		if (!result)
+			print_lease(&request, store.result);
+	} else if (!result) {
+		store.result = paxos_call_each(store.client, &request, print_lease, &request);
 		result = store_complain(&store, store.result->error, store.result->text);
 	}
 	store_close(&store);
@@ -440,7 +451,7 @@ int run_kv_lease(const struct arguments *arguments)
 	uint32_t ttl;
 
 	if (!strcmp(what, "list") && !*operand)
-		return list_leases(arguments);
+		return show_leases(arguments, 0);
 	if (!strcmp(what, "grant")) {
 		if (parse_time(arguments, "the TTL", operand, 1, CONFIG_DAY, &ttl) ||
 		    argument_number(arguments, "id", 1, UINT64_MAX, &id))
@@ -451,12 +462,14 @@ int run_kv_lease(const struct arguments *arguments)
 			.lease = id ? id | PAXOS_KV_LEASE_CHOSEN : 0,
 		});
 	}
-	if (strcmp(what, "keep") && strcmp(what, "revoke"))
-		return wrong(arguments, "'%s': this must be grant TTL, keep ID, revoke ID or list",
-			     what);
+	if (strcmp(what, "keep") && strcmp(what, "revoke") && strcmp(what, "show"))
+		return wrong(arguments,
+			     "'%s': this must be grant TTL, keep ID, revoke ID, show ID or list", what);
 	if (!parse_number(operand, 1, UINT64_MAX, &id))
 		return wrong(arguments, "%s '%s': give the lease's id", what,
 			     operand);
+	if (*what == 's')
+		return show_leases(arguments, id);
 	return (*what == 'k' ? EXIT_FINE : check_revoke(arguments, id)) ?:
 	       change(arguments, &(struct paxos_request){
 		.op = *what == 'k' ? PAXOS_OP_KEEP : PAXOS_OP_REVOKE, .lease = id,

@@ -109,6 +109,17 @@ def test_the_kernel_lets_no_program_delete_a_gateways_keys_in_passing():
     equal(host.keys(), [])
 
 
+def test_a_lease_shows_the_time_that_remains():
+    host, _ = start()
+    lease = host.run("kv lease grant 600s").split()[1]
+    shown = json.loads(host.run(f"-j kv lease show {lease}"))
+    assert 0 < shown.pop("remaining_ms") <= 600000
+    equal(shown, json.loads(host.run("-j kv lease list")))
+    assert host.run(f"kv lease show {lease}").startswith(f"{lease}  600000 ms, of which ")
+    host.run(f"kv lease revoke {lease}")
+    equal(host.run(f"kv lease show {lease}", status=1, says="there is no lease"), "")
+
+
 def test_no_read_answers_on_a_cut_off_host_unasked():
     host, other = start()
     lease = host.run("kv lease grant 600s").split()[1]
@@ -116,7 +127,7 @@ def test_no_read_answers_on_a_cut_off_host_unasked():
     host.run("queue push jobs x")
     other.fault("cut")
     for output in together(*(lambda words=words: other.run(f"{words} -t 200ms", status=2) for words in (
-            "kv get a", "kv lease list", "kv watch a", "kv watch a -r 1", "service watch",
+            "kv get a", "kv lease list", f"kv lease show {lease}", "kv watch a", "kv watch a -r 1", "service watch",
             "service list", "queue list", "queue list jobs", "queue len jobs", "queue pop none",
             "queue pop -w 100ms none", "queue retry jobs", "volume list", "failover list",
             "maintenance"))):

@@ -139,11 +139,20 @@ def test_a_renewal_outlives_its_connection():
     until(lambda: zk.call(ping()) and fault(gateway))
     zk.socket.close()
     until(lambda: "Connections: 1\n" in four_letters(gateway.port, "srvr"))
-    # A renewal leaves no trace in the store, so count the attempts. One may have been under way.
+    # One attempt may have been under way.
     hits = fault(gateway)
     until(lambda: fault(gateway) > hits + 1)
+    lease = gateway.paxosctl("kv", "lease", "list").split()[0]
+    _, latest = expiry(gateway, lease)
     fault(gateway, "none")
-    equal(leases(gateway), 1)
+    until(lambda: expiry(gateway, lease)[0] > latest)
+
+
+def expiry(gateway, lease):
+    """The earliest and the latest time at which it may be due."""
+    before = time.monotonic()
+    left = json.loads(gateway.paxosctl("kv", "lease", "show", lease, "--json"))["remaining_ms"]
+    return before + (left - 2) / 1000, time.monotonic() + (left + 2) / 1000
 
 
 main(globals())
