@@ -132,9 +132,11 @@ static int leave_withdraw(struct group_state *state, uint8_t self, bool has_log)
 		if (le16toh(answer.error) == EHOSTDOWN)
 			break;
 	}
-	say_error("member %u has not left: %s. Check paxosctl status on another host, and repeat this command",
-		  self, leave_is_member(state) && *answer.text ? answer.text : "no leader confirms its removal");
-	return -1;
+	if (leave_is_member(state) && *answer.text)
+		return say_failed("member %u has not left: %s. Check paxosctl status on another host, and repeat this command",
+				  self, answer.text);
+	return say_failed("member %u has not left: no leader confirms its removal. Compare %s with paxosctl status on another host, correct its addresses, and repeat this command",
+			  self, agent.path);
 }
 
 /* EVIDENCE_REASON keeps an agent from trusting the part of a log that an interruption leaves. */

@@ -254,6 +254,8 @@ void node_leave(struct step *step, struct node *node)
 	while ((process = run(step, node, "paxosctl leave --yes -c " CONFIG))->status) {
 		if (strstr(process->err.text, "Stop the agent"))
 			service_stop(node);
+		if (strstr(process->err.text, "correct its addresses"))
+			config_derive(node, cluster_other(step, node));
 		if (!patience_left(&patience))
 			fail("host%u: paxosctl leave keeps failing: %s", NUMBER(node), last_line(process));
 	}

@@ -198,6 +198,16 @@ SCENARIO(a_host_that_was_dead_learns_of_its_removal)
 	UNTIL(tree_has(&hosts[4], "/var/lib/paxos", "1.removed-*"));
 }
 
+SCENARIO(or_is_told_to_look_for_members_that_have_moved)
+{
+	begin(3);
+	power_off(3);
+	forget(3);
+	insist(NULL, NODE(1), "paxosctl member remove 3");
+	CHECK(runbook_new_network(&calm));
+	leave_by_command(3);
+}
+
 /* A host that has been replaced must not take its successor out. */
 SCENARIO(a_replaced_host_removes_nobody)
 {
