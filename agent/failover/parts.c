@@ -113,7 +113,7 @@ enum verdict parts_look(uint32_t timeout, bool (*cancelled)(void), const char **
 			worst = verdict;
 			*why = part->why;
 		}
-		if (worst >= VERDICT_TROUBLE)
+		if (worst >= VERDICT_TROUBLE || (verdict == VERDICT_ELSEWHERE && part->started))
 			break;
 	}
 	return worst;

@@ -313,11 +313,13 @@ static enum verdict start(const char **why)
 	for (;;) {
 		const enum verdict verdict = parts_start(settings->policy.start, must_stop, why);
 		const uint64_t now = session_now();
+		enum verdict health;
 		const char *trouble;
 
 		if (verdict != VERDICT_UNCHECKED || must_stop() || is_overdue(began))
 			return verdict;
-		if (parts_look(look_timeout(), must_stop, &trouble) >= VERDICT_TROUBLE)
+		health = parts_look(look_timeout(), must_stop, &trouble);
+		if (health >= VERDICT_TROUBLE || health == VERDICT_ELSEWHERE)
 			*why = trouble;
 		session_report(ROLE_STARTING, *why);
 		if (*why != trouble || !session_owns() || !placement_successor(&session.view))
@@ -325,7 +327,7 @@ static enum verdict start(const char **why)
 		else if (!troubled)
 			troubled = now;
 		else if (session_now() - troubled >= settings->policy.tolerance)
-			return VERDICT_TROUBLE;
+			return health;
 	}
 }
 

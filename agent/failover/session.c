@@ -20,6 +20,8 @@ static struct paxos_call *watch;
 static int events, signals;
 static uint64_t next_sync;
 static bool cut_off;
+/* The last exchange has renewed the leases and read the view, even if its report is still unsent. */
+static bool in_touch;
 static bool owned;	/* when the last wait began */
 static bool stuck;
 static uint64_t stopped_at;	/* when the units of a silent host are dead, or UINT64_MAX */
@@ -163,6 +165,7 @@ static const char *session_exchange(void)
 	char prefix[PLACEMENT_KEY];
 	uint64_t revision;
 
+	in_touch = false;
 	/* A host that was replaced comes back under another id. */
 	if (!presence->lease || cut_off) {
 		if (group_get(netlink, session.group, &state))
@@ -194,6 +197,7 @@ static const char *session_exchange(void)
 		.timeout = 30000,
 	}, watch_ended, NULL);
 	presence_end(&stale, session.store);
+	in_touch = true;
 	return *unsent ? unsent : NULL;
 }
 
@@ -255,7 +259,7 @@ void session_report(enum role role, const char *trouble)
 /* The outcome may be unknown. Only the next view counts. */
 static void session_change(const struct paxos_item *items, size_t n)
 {
-	if (cut_off || !session.presence.lease)
+	if (!in_touch || !session.presence.lease)
 		return;
 	if (!paxos_call(store_for_writing(), &(struct paxos_request){
 		.op = PAXOS_OP_TXN, .items = items, .n_items = n,

@@ -16,17 +16,23 @@ static bool answers(unsigned int host)
 }
 
 /* Host 1 has the address, host 2 stands by, and host 3 leads. */
-static void start(void)
+static void start_with(unsigned int units)
 {
 	found(3, "");
 	lead(3);
 	web = service_new("web");
 	web->address = ADDRESS;
-	web->n_apps = 0;
+	web->n_apps = units;
+	web->checked = units;
 	service_install(web, NODE(1));
 	UNTIL(answers(1));
 	service_install(web, NODE(2));
 	check_fine();
+}
+
+static void start(void)
+{
+	start_with(0);
 }
 
 static void isolate(unsigned int host, enum traffic traffic)
@@ -66,12 +72,12 @@ SCENARIO(a_frozen_owner_sends_for_four_fifths_of_its_lease_at_most)
 }
 
 /* After it has started over, the owner waits for the end of its own former lease. */
-SCENARIO(a_long_wait_for_the_lock_is_no_failure_of_the_owner)
+static void wait_for_the_lock(unsigned int units)
 {
 	struct snapshot *snapshot;
 
 	hosts[1].revertible = true;
-	start();
+	start_with(units);
 	snapshot = node_snapshot(NODE(1));
 	ON(1, "paxosctl kv put later x");
 	task_sleep(SECOND);
@@ -80,9 +86,21 @@ SCENARIO(a_long_wait_for_the_lock_is_no_failure_of_the_owner)
 	UNTIL(NODE(1)->renewed && !answers(1));
 	for (unsigned int host = 1; host <= 3; host++)
 		hosts[host].disk->frozen_until = world_now + 20 * SECOND;
+	apps_ail(web, NODE(1), CHECK_FAILS, 1);
 	task_sleep(20 * SECOND);
+	apps_ail(web, NODE(1), CHECK_FAILS, -1);
 	UNTIL(answers(1) || answers(2));
 	CHECK(logged(1, "waiting for " ADDRESS) && !logged(1, "failure 1 of"));
+}
+
+SCENARIO(a_long_wait_for_the_lock_is_no_failure_of_the_owner)
+{
+	wait_for_the_lock(0);
+}
+
+SCENARIO(nor_if_its_check_needs_the_address)
+{
+	wait_for_the_lock(1);
 }
 
 SCENARIO(nor_is_one_that_outlasts_a_start)

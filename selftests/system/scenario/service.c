@@ -322,3 +322,21 @@ SCENARIO(a_failed_stop_blocks_the_takeover_even_after_the_process_has_ended)
 	FAILOVER("retry --stopped app");
 	WITHIN(5, RUNS(2));
 }
+
+/* Each of its writes is chosen only after it has given up waiting. */
+SCENARIO(an_owner_records_a_failure_however_slow_the_disks_are)
+{
+	struct node *node;
+
+	define();
+	app->checked = true;
+	start();
+	task_sleep(SECOND);
+	for_each_member(node) {
+		node->host->disk->latency = 3 * SECOND;
+		node->host->disk->steady = true;
+	}
+	AIL(1, CHECK_FAILS);
+	UNTIL(logged(1, "failure 1 of"));
+	UNTIL(!look(NODE(3), "paxosctl kv get -s dlm/failover/app/failed/1")->status);
+}
