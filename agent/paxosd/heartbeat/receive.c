@@ -148,6 +148,7 @@ static void hear_from(struct heart *heart, struct heartbeat *heartbeat,
 	switch (sender_judge(sender, members_find(state, id), heartbeat, address,
 			     now)) {
 	case SENDER_REPLAY:	/* networks repeat and reorder datagrams */
+		sender_reconsider(sender, heartbeat, now);
 		return;
 	case SENDER_OTHER:
 		hear_other(heart, id, address);

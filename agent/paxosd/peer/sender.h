@@ -68,6 +68,11 @@ enum sender_verdict sender_judge(struct sender *sender,
 bool sender_judge_barred(struct sender *sender, const struct group_member *member,
 			 const struct heartbeat *heartbeat,
 			 const union address *source, uint64_t now);
+/*
+ * @heartbeat was a SENDER_REPLAY. If nothing newer is coming, the member may have been reverted to a
+ * snapshot without losing a vote. A new challenge tells it from a recording.
+ */
+void sender_reconsider(struct sender *sender, const struct heartbeat *heartbeat, uint64_t now);
 /* A host at @source waits to become the member. True: the member has its address, and runs. */
 bool sender_judge_waiting(struct sender *sender, const union address *source, uint64_t now);
 /* Is another host ignored for longer than kernels need to follow a restart? */
