@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Snapshots with memory: see that section of paxosd(8). */
 
+#include <stdlib.h>
 #include "scenario.h"
 
 /* With its network down, the put gets the number of one that is in the log. */
@@ -94,6 +95,38 @@ SCENARIO(and_though_they_had_just_restarted_before_the_snapshot)
 	host_isolate(&hosts[3], -1);
 	UNTIL(NODE(3)->renewed || NODE(3)->refused);
 	CHECK(NODE(3)->renewed);
+}
+
+SCENARIO(distant_members_stop_asking_a_new_life_in_a_hurry)
+{
+	const char *asked;
+
+	network.delay = 200 * MILLISECOND;
+	found(3, "");
+	power_off(2);
+	power_on(2);
+	task_sleep(60 * SECOND);
+	asked = strstr(look(NODE(2), "paxosctl -j stats -g 1")->out.text, "\"witness-out\":");
+	/* twenty times at first, and then every two seconds */
+	CHECK(atoi(strchr(asked, ':') + 1) < 150);
+}
+
+/* It has lost no vote, so it stays. But its heartbeats are older than ones that were heard. */
+SCENARIO(an_agent_from_before_a_restart_is_heard_again)
+{
+	struct snapshot *snapshot;
+
+	hosts[3].revertible = true;
+	found(3, "");
+	task_sleep(5 * SECOND);
+	snapshot = node_snapshot(NODE(3));
+	service_stop(NODE(3));
+	service_start(NODE(3));
+	task_sleep(SECOND);
+	node_resume(NODE(3), snapshot, false);
+	task_sleep(10 * SECOND);
+	CHECK(!NODE(3)->renewed);
+	check_fine();
 }
 
 /* The log still has the addresses of the former network. */
