@@ -8,7 +8,7 @@
  * FLYING_MAX queries under way.
  */
 #define FLYING_MAX	16
-#define QUERY_MS	2000	/* at most, and half of a keep's time: the rest is for the log */
+#define QUERY_MS	2000	/* at most, and half of a keep's time if the rest will do for the log */
 
 static_assert(KV_BATCH_MAX <= PAXOS_ANSWER_BITS);
 static_assert(sizeof(u64) * KV_BATCH_MAX <= PAXOS_QUERY_MAX);
@@ -263,14 +263,21 @@ bool kv_keeps_ask(struct kv_replica *replica, struct list_head *calls)
 {
 	const u64 now = kv_now_ms();
 	struct kv_call *call, *next;
+	u32 us, bytes;
 
 	/* without a quorum the caller should hear the reason, and at once */
 	if (!READ_ONCE(replica->keeps.asks) || !READ_ONCE(replica->quorum))
 		return false;
+	paxos_distance(replica->handle, &us, &bytes);
 	spin_lock_bh(&replica->lock);
 	list_for_each_entry_safe(call, next, calls, line) {
+		u64 until = (now + call->until) / 2;
+
+		/* the log may need two round trips */
+		if (until + 2 * us / 1000 >= call->until)
+			until = call->until;
+		call->asks_until = min(until, now + QUERY_MS);
 		call->shares = true;
-		call->asks_until = min(now + QUERY_MS, (now + call->until) / 2);
 		list_move_tail(&call->line, &replica->keeps.waiting);
 	}
 	spin_unlock_bh(&replica->lock);

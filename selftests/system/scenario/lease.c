@@ -153,6 +153,17 @@ SCENARIO(keeps_in_quick_succession_share_queries)
 	CHECK(number_after(look(NODE(2), "paxosctl -j stats -g 1"), "\"query-out\":") < 250);
 }
 
+SCENARIO(a_keep_with_time_for_one_round_trip_succeeds)
+{
+	uint64_t id;
+
+	network.delay = 150 * MILLISECOND;
+	found_idle("");
+	id = number_after(run(NULL, NODE(2), "paxosctl kv lease grant 600s"), "");
+	task_sleep(5 * SECOND);
+	ON(2, "paxosctl kv lease keep -t 500ms %" PRIu64, id);
+}
+
 SCENARIO(a_leader_that_is_cut_off_renews_nothing)
 {
 	struct lease *lease;
