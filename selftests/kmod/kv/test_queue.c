@@ -334,6 +334,35 @@ static void test_form(void **state)
 	fixture_free(f);
 }
 
+static struct fixture *acking;
+static u64 acked_lease;
+static int rests;
+
+static void foresee_ack(struct kv_store *store)
+{
+	if (!rests++)
+		kv_foresee(store, store->applied + 1, acking->bytes, acking->writer.len);
+	assert_false(kv_lease_lasts(store, kv_lease_find(store, acked_lease)));
+}
+
+static void test_resting_ack(void **state)
+{
+	struct fixture *f = fixture_new();
+
+	for (int i = 0; i < 2 * KV_SLICE; i++)
+		put(f, key("../other", i), "", 0);
+	chosen(push(f, 1));
+	acked_lease = f->slot;
+	chosen(claim(f, 0));
+	acking = settle(f, KV_ACK, 1, 0);
+	item(f, KV_THEN, KV_DELETE_PREFIX, "queue/q/../other", NULL, 0);
+	f->store.rest = foresee_ack;
+	assert_int_equal(chosen(f), KV_OK);
+	assert_true(rests);
+	f->store.rest = NULL;
+	fixture_free(f);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -345,6 +374,7 @@ int main(void)
 		TEST("a claim does not pass over claimed or delayed items", test_cost),
 		TEST("a user's claims cannot fill the store with history", test_history),
 		TEST("an entry has one operation, with valid names, within its scope", test_form),
+		TEST("a claim's lease is in doubt while its ack is being applied", test_resting_ack),
 	};
 
 	return cmocka_run_group_tests_name(__FILE__, tests, NULL, NULL);
