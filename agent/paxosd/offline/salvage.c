@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include "agent.h"
+#include "base/wrong.h"
 #include "kernel/group.h"
 #include "offline/offline.h"
 #include "storage/repair/mend.h"

@@ -4,26 +4,16 @@
 #include <endian.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 #include "base/crc.h"
+#include "base/wrong.h"
 #include "storage/repair/mend.h"
 #include "storage/repair/swap.h"
 
 #define SPOOL "values"
-
-int mend_wrong(struct mend *mend, const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(mend->error, sizeof(mend->error), format, args);
-	va_end(args);
-	return -1;
-}
 
 struct mend *mend_new(const struct scan_source *source, const struct mend_limits *limits)
 {

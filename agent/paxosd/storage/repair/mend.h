@@ -126,8 +126,7 @@ int mend_check(struct mend *mend);
 int mend_finish(struct mend *mend);
 
 /* Shared by mend.c and rewrite.c. */
-__attribute__((format(printf, 2, 3)))
-int mend_wrong(struct mend *mend, const char *format, ...);
+#define mend_wrong(mend, ...) wrong((mend)->error, sizeof((mend)->error), __VA_ARGS__)
 int mend_stage(struct mend *mend);
 void mend_note_config(struct mend *mend, const struct record *record);
 

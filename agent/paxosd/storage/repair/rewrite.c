@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include "base/crc.h"
+#include "base/wrong.h"
 #include "snapshot/configuration.h"
 #include "snapshot/flush.h"
 #include "storage/repair/mend.h"

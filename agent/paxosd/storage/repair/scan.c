@@ -7,6 +7,7 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "base/wrong.h"
 #include "storage/repair/scan.h"
 #include "storage/wal/summary.h"
 

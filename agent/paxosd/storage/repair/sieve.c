@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include "base/wrong.h"
 #include "storage/repair/sieve.h"
 
 /* No kernel accepts a slot that is further above its commit. */

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include "base/wrong.h"
 #include "storage/wal/index.h"
 #include "storage/wal/segment.h"
 #include "storage/wal/summary.h"

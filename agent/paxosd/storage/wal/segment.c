@@ -19,6 +19,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "base/crc.h"
+#include "base/wrong.h"
 #include "storage/wal/segment.h"
 #include "storage/wal/wal.h"
 

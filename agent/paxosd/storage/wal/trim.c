@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "base/wrong.h"
 #include "storage/wal/trim.h"
 
 #define BLOCK_UNIT 512		/* of st_blocks */

@@ -21,7 +21,6 @@
 #include <linux/fs.h>
 #include <linux/magic.h>
 #include <sodium.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,22 +29,13 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 #include "base/crc.h"
+#include "base/wrong.h"
 #include "storage/wal/file.h"
 #include "storage/wal/index.h"
 #include "storage/wal/trim.h"
 #include "storage/wal/wal.h"
 
 #define DURABLE_MAGIC "paxosdur"
-
-int wal_wrong(struct wal *wal, const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(wal->error, sizeof(wal->error), format, args);
-	va_end(args);
-	return -1;
-}
 
 uint32_t wal_salt_seed(__le64 salt)
 {

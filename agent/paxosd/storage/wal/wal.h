@@ -527,8 +527,7 @@ char *wal_cluster_name(char name[WAL_CLUSTER_NAME_SIZE],
 		       const uint8_t cluster[PAXOS_CLUSTER_SIZE]);
 
 /* Shared by wal.c, read.c, trim.c and zero.c. */
-__attribute__((format(printf, 2, 3)))
-int wal_wrong(struct wal *wal, const char *format, ...);
+#define wal_wrong(wal, ...) wrong((wal)->error, sizeof((wal)->error), __VA_ARGS__)
 int wal_failed(struct wal *wal, const char *what);
 void wal_note(struct wal *wal, const struct record *record);
 uint32_t wal_salt_seed(__le64 salt);

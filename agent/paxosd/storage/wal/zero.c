@@ -17,6 +17,7 @@
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
+#include "base/wrong.h"
 #include "storage/wal/file.h"
 #include "storage/wal/wal.h"
 

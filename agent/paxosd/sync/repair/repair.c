@@ -7,6 +7,7 @@
 #include <sys/eventfd.h>
 #include <sys/param.h>
 #include <unistd.h>
+#include "base/wrong.h"
 #include "runtime/systemd.h"
 #include "runtime/wait.h"
 #include "runtime/warnings.h"
