@@ -109,6 +109,17 @@ static void holdings_check(const struct holdings *holdings)
 	}
 }
 
+/* The writes that have waited can outrun a small LogSize. A host that lags renews nothing. */
+static bool has_overrun_a_log(uint64_t resumed)
+{
+	const struct node *node;
+
+	for_each_member(node)
+		if (settings.sizes[0] && node->behind_at >= resumed)
+			return true;
+	return false;
+}
+
 bool check_stall(struct step *step)
 {
 	struct holdings holdings = { 0 };
@@ -121,7 +132,8 @@ bool check_stall(struct step *step)
 	holdings_note(&holdings);
 	task_sleep(SECOND + pick(step, 2 * SECOND));
 	resets_forbidden = "in a stall of all log disks";
-	for (end = world_now + disks_stall(step) + AFTERMATH; world_now < end; task_sleep(LOOK))
+	end = world_now + disks_stall(step);
+	for (; world_now < end + AFTERMATH && !has_overrun_a_log(end); task_sleep(LOOK))
 		holdings_check(&holdings);
 	resets_forbidden = NULL;
 	for_each_member(node)

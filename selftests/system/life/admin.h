@@ -38,6 +38,7 @@ enum role { SPARE, JOINING, VOTER, LEAVING };
  * @renumbered: it has a new address, and the runbook for that has not ended
  * @miskeyed: since when its file has a premature key; 0: it has none
  * @runs_since: when its agent last logged that the member runs
+ * @behind_at: when it last logged that it lacks more than the kernels hold
  * @journal: if set, it gets all that its agents log
  * @repair_error: why its agent last could not repair the log
  */
@@ -49,7 +50,7 @@ struct node {
 	bool lost_heard, former, installed;
 	bool started_over, renewed, skipped;
 	bool renumbered;
-	uint64_t troubled, held, miskeyed, runs_since;
+	uint64_t troubled, held, miskeyed, runs_since, behind_at;
 	struct process *agent, *clients[2];
 	char last_words[600], repair_error[600];
 	FILE *journal;

@@ -97,6 +97,8 @@ static void agent_says(struct process *process, const char *line)
 	node->skipped |= !!strstr(line, " continues after the snapshot at slot ");
 	if (strstr(line, " runs: incarnation "))
 		node->runs_since = world_now;
+	if (strstr(line, " is behind at slot "))
+		node->behind_at = world_now;
 	if (strstr(line, " leads, ballot "))
 		sscanf(line, "paxosd: group 1: member %u", &last_leader);
 	check_journal(node, line);
