@@ -8,7 +8,7 @@
  * FLYING_MAX queries under way.
  */
 #define FLYING_MAX	16
-#define QUERY_MS	2000	/* at most, and half of a keep's time if the rest will do for the log */
+#define QUERY_MS	2000	/* at most; half of a keep's time if the log can use the rest */
 
 static_assert(KV_BATCH_MAX <= PAXOS_ANSWER_BITS);
 static_assert(sizeof(u64) * KV_BATCH_MAX <= PAXOS_QUERY_MAX);
