@@ -41,7 +41,7 @@ then_only_the_oldest_history_goes() {
 fast_writers_on_all_hosts_are_never_refused() {
 	local i watcher
 	local -a writers
-	spawn 3 paxosctl kv watch quiet -n 2 -r "$(store 3 revision)" >"$work/event"
+	spawn 3 paxosctl kv watch -t "${PATIENCE}s" quiet -n 2 -r "$(store 3 revision)" >"$work/event"
 	watcher=$!
 	kv 1 put quiet begun
 	until_true grep -q begun "$work/event"
