@@ -154,7 +154,7 @@ int floating_update(struct floating *floating, char why[FLOATING_TEXT])
 	if (request.state == PAXOS_ADDRESS_ANNOUNCED)
 		return 1;
 	snprintf(why, FLOATING_TEXT, "waiting for %s: %s", spec->text, wait_reason(&request));
-	floating->queued = request.state < PAXOS_ADDRESS_HELD && !request.error;
+	floating->queued = request.state < PAXOS_ADDRESS_HELD && request.error != ENOSPC;
 	return 0;
 }
 

@@ -47,7 +47,7 @@ int floating_fd(const struct floating *floating);
  * Call it at least once a second: it puts back an address that somebody removed.
  */
 int floating_update(struct floating *floating, char why[FLOATING_TEXT]);
-/* At the last update, was it only waiting for its turn at the lock? */
+/* At the last update, was it only waiting for the group, or for its turn at the lock? */
 bool floating_is_queued(const struct floating *floating);
 /* Remove the address and release the lock. Waits at most 0.2 s for the group. Takes NULL. */
 void floating_close(struct floating *floating);

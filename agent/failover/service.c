@@ -2,6 +2,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <unistd.h>
 #include "base/daemon.h"
 #include "base/say.h"
@@ -231,19 +232,20 @@ static const char *supervise(void)
 	bool starting = true;
 
 	for (; !must_stop(); pause_until(looked + (starting ? EAGER_MS : LOOK_MS), must_stop)) {
+		/* A pause of this host says nothing about the service. */
+		const uint64_t since = MAX(looked + 2 * LOOK_MS, session_now()) - 2 * LOOK_MS;
 		const char *why;
 		enum verdict verdict = parts_look(look_timeout(), must_stop, &why);
-		const uint64_t elapsed = session_now() - looked;
 
 		if (must_stop())
 			break;
-		looked += elapsed;
+		looked = session_now();
 		/* A database that is recovering fails its check. */
 		starting = starting && verdict && !is_overdue(began);
 		session_report(starting ? ROLE_STARTING : ROLE_RUNNING, why);
 		if ((starting && verdict == VERDICT_UNCHECKED) || !session_owns())
 			verdict = VERDICT_GOOD;
-		strain = add_strain(strain, verdict, elapsed);
+		strain = add_strain(strain, verdict, looked - since);
 		/*
 		 * A service that limps beats one that is stopped. And a standby that has just
 		 * recovered may have shared this host's outage.

@@ -71,6 +71,27 @@ SCENARIO(a_frozen_owner_sends_for_four_fifths_of_its_lease_at_most)
 	CHECK(answers(2) && wire_sender(ADDRESS) == &hosts[2]);
 }
 
+/* Without it there is no quorum, so it still owns the service when it resumes. */
+SCENARIO(a_pause_does_not_count_towards_the_tolerance)
+{
+	found(2, "");
+	web = service_new("web");
+	web->address = ADDRESS;
+	web->n_apps = 0;
+	service_install(web, NODE(1));
+	UNTIL(answers(1));
+	service_install(web, NODE(2));
+	for (unsigned int round = 0; round < 4; round++) {
+		check_fine();
+		/* Several in a minute do add up, but are still no fault of the host. */
+		CHECK(round > 1 || !logged(1, "must stop"));
+		task_sleep(draw(2 * SECOND));
+		hosts[answers(1) ? 1 : 2].paused_until = world_now + 20 * SECOND;
+		task_sleep(25 * SECOND);
+	}
+	CHECK(!logged(1, "failure 1 of") && !logged(2, "failure 1 of"));
+}
+
 /* After it has started over, the owner waits for the end of its own former lease. */
 static void wait_for_the_lock(unsigned int units)
 {
