@@ -81,7 +81,7 @@ struct paxos_fence {
 	struct list_head node;
 };
 
-/* The kernel-doc is with the functions: kmod/kv/fence/fenced.c, fence.c. */
+/* The kernel-doc is with the functions: kmod/kv/fence/fenced.c, fence.c, record.c. */
 struct paxos_fenced_lock *paxos_fenced_trylock(struct paxos_kv *kv, const char *name,
 					       struct paxos_fenced_holder *holder);
 int paxos_fenced_check(const struct paxos_fenced_lock *lock);

@@ -135,11 +135,6 @@ static inline int kv_fence_record(char key[FENCE_RECORD_SIZE], u64 lease)
 
 /* fence.c: process context */
 void kv_fence_end(struct kv_replica *replica);
-/* fence.c: process context, kv_replica.mutex held */
-bool kv_fence_suspended(const struct kv_replica *replica, u64 lease);
-void kv_fence_follow_mode(struct kv_replica *replica);
-bool kv_fence_recorded(const struct kv_replica *replica, u64 lease);
-bool kv_fence_inert(const struct kv_replica *replica);
 /* fence.c: process context, kv_replica.fence_mutex held */
 int kv_fence_keep(struct kv_replica *replica, u64 lease, u64 ttl, u64 sent);
 int kv_fence_retime(struct kv_replica *replica, u64 ttl);
@@ -163,6 +158,12 @@ void kv_fenced_tick(struct kv_replica *replica);
 void kv_parked_net_exit(const struct net *net);
 void kv_fence_park(struct kv_fence *fence);
 struct kv_fence *kv_fence_unpark(const struct net *net, u32 group);
+
+/* record.c: process context, kv_replica.mutex held */
+bool kv_fence_suspended(const struct kv_replica *replica, u64 lease);
+void kv_fence_follow_mode(struct kv_replica *replica);
+bool kv_fence_recorded(const struct kv_replica *replica, u64 lease);
+bool kv_fence_inert(const struct kv_replica *replica);
 
 /* renew.c: process context */
 void kv_renew_init(struct kv_fence *fence);
