@@ -494,6 +494,8 @@ static int disarm(struct fence *fence)
 	if (result)
 		return result == -EUSERS ? 0 : result;
 	fence->recorded = false;
+	/* The kernel may be deleting the record, so the next one needs a new revision. */
+	fence->unsure = true;
 	return settle(fence, &fence->calls);
 }
 

@@ -270,7 +270,8 @@
  *	lost, the kernel restarts the host at once. Meanwhile the group cannot be
  *	deleted. -ENOKEY: the host has no lease; -EKEYEXPIRED: it was lost;
  *	-EAGAIN: it was not kept lately, or not yet; -EUSERS, for 0: the kernel
- *	holds a fenced lock, such as a volume's, or is taking one.
+ *	holds a fenced lock, such as a volume's, or is taking one. If no program
+ *	could write now, 0 also tries to delete the lease's key in dlm/fence/.
  *	PAXOS_KV_A_WAITS: u8, alone or with ARMED; arming without it resets it.
  *	1: an armed host that cannot keep its lease goes on trying, and its
  *	watchdog is fed. It is restarted only when it learns that the lease has

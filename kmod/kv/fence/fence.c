@@ -465,10 +465,14 @@ int kv_fence_arm(struct kv_replica *replica, bool armed, bool waits)
 		err = fence_arm(fence, NULL, waits);
 	} else if (fence->armed && replica->n_relying) {
 		err = -EUSERS;
-	} else {
+	} else if (fence->armed) {
 		spin_lock_bh(&fence->lock);
 		fence->armed = false;
 		spin_unlock_bh(&fence->lock);
+		mutex_lock(&replica->mutex);
+		if (!replica->quorum)
+			kv_fence_retract(replica, fence->lease);
+		mutex_unlock(&replica->mutex);
 	}
 	fence_hold(fence);
 	return err;

@@ -164,6 +164,7 @@ bool kv_fence_suspended(const struct kv_replica *replica, u64 lease);
 void kv_fence_follow_mode(struct kv_replica *replica);
 bool kv_fence_recorded(const struct kv_replica *replica, u64 lease);
 bool kv_fence_inert(const struct kv_replica *replica);
+void kv_fence_retract(struct kv_replica *replica, u64 lease);
 
 /* renew.c: process context */
 void kv_renew_init(struct kv_fence *fence);

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <linux/export.h>
 #include <linux/sched/signal.h>
+#include <linux/slab.h>
 #include <linux/string.h>
 #include "kv/fence/fence.h"
 
 /* What the store records of fencing: which hosts may write, and the modes of the cluster. */
+
+#define RETRACT_MS	3000
 
 /* Is @lease that of a host which was armed, and is not fenced? */
 bool kv_fence_recorded(const struct kv_replica *replica, u64 lease)
@@ -23,6 +26,40 @@ static u64 key_revision(const struct kv_replica *replica, const char *key)
 
 	lockdep_assert_held(&replica->mutex);
 	return kv_get(replica->store, key, strlen(key), 0, &pair) ? 0 : pair.mod;
+}
+
+static void retract_done(struct paxos_request *request)
+{
+	kfree(request);
+}
+
+/*
+ * Delete the record of this host, which has been disarmed but lacks the agent that paxos-dlm would
+ * need for that. If this fails, the host is fenced. If it comes late, the record was rewritten.
+ */
+void kv_fence_retract(struct kv_replica *replica, u64 lease)
+{
+	u8 bytes[PAXOS_VITAL_MAX], key[FENCE_RECORD_SIZE];
+	struct kv_item item = { .key = key, .key_len = kv_fence_record(key, lease) };
+	struct kv_writer writer = { .bytes = bytes };
+	struct paxos_request *request;
+
+	BUILD_BUG_ON(sizeof(struct kv_header) + sizeof(struct kv_counts) +
+		     2 * (sizeof(struct kv_wire_item) + sizeof(key)) > sizeof(bytes));
+	item.number = key_revision(replica, key);
+	request = item.number ? kzalloc(sizeof(*request), GFP_NOIO) : NULL;
+	if (!request)
+		return;
+	item.target = KV_ON_MOD;
+	item.what = KV_EQUAL;
+	kv_entry_txn(&writer);
+	kv_entry_item(&writer, KV_IF, &item);
+	item = (struct kv_item){ .what = KV_DELETE, .key = key, .key_len = item.key_len };
+	kv_entry_item(&writer, KV_THEN, &item);
+	kv_entry_reserves(&writer, KV_RESERVES);
+	request->done = retract_done;
+	if (paxos_propose_vital(replica->handle, request, bytes, writer.len, RETRACT_MS))
+		kfree(request);
 }
 
 /* Is @lease that of an armed host, in a maintenance mode that was not inherited? */

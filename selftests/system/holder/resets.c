@@ -228,14 +228,6 @@ void resets_note_election(void)
 		troubled = world_now;
 }
 
-/* As after a reboot, its old lease lapses. Without an agent, it could not say that it was disarmed. */
-void resets_note_new_group(const struct host *host)
-{
-	struct account *account = &accounts[host->number - 1];
-
-	account->due |= account->armed;
-}
-
 void resets_note_opening(const struct host *host)
 {
 	struct account *account = &accounts[host->number - 1];

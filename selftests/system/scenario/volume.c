@@ -209,19 +209,20 @@ SCENARIO(a_holder_that_starts_over_is_told_to_close_its_volume)
 	check_fine();
 }
 
-SCENARIO(a_host_that_is_disarmed_without_its_agent_is_still_switched_off)
+SCENARIO(a_host_that_is_disarmed_without_its_agent_is_not_fenced)
 {
 	fencing.command = true;
 	found_with_volume();
+	resets_forbidden = "though it has closed its volume";
 	NODE(3)->wounded = true;
 	service_stop(NODE(3));
 	volume_disable(NODE(3));
 	UNTIL(!run(NULL, NODE(3), "paxosctl group del 1")->status);
 	node_wipe(NODE(3));
 	node_set_up(&calm, NODE(3));
-	NODE(3)->off = true;
-	UNTIL(!NODE(3)->host->kernel);
 	volume_await_writer(NODE(3));
+	node_await_vote(NODE(3));
+	task_sleep(20 * SECOND);
 }
 
 SCENARIO(a_fence_command_that_fails_is_retried)
