@@ -232,7 +232,7 @@ static const char *supervise(void)
 	bool starting = true;
 
 	for (; !must_stop(); pause_until(looked + (starting ? EAGER_MS : LOOK_MS), must_stop)) {
-		/* A pause of this host says nothing about the service. */
+		/* However long this host was paused, that counts as two looks. */
 		const uint64_t since = MAX(looked + 2 * LOOK_MS, session_now()) - 2 * LOOK_MS;
 		const char *why;
 		enum verdict verdict = parts_look(look_timeout(), must_stop, &why);

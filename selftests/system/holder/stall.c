@@ -86,20 +86,26 @@ static void holdings_note(struct holdings *holdings)
 	}
 }
 
-static void holdings_check(const struct holdings *holdings)
+/* The writes that have waited can outrun a small LogSize. A host that lags renews no client's lease. */
+static bool has_lagged(const struct node *node, uint64_t resumed)
+{
+	return settings.sizes[0] && node->behind_at >= resumed;
+}
+
+static void holdings_check(const struct holdings *holdings, uint64_t resumed)
 {
 	const struct service *service;
 	struct node *node;
 
 	for_each_member(node)
-		if (holdings->locks[node - nodes]->ended)
+		if (holdings->locks[node - nodes]->ended && !has_lagged(node, resumed))
 			fail("a stall of all log disks costs host%u its lock: %s", NUMBER(node),
 			     last_line(holdings->locks[node - nodes]));
 	if (holdings->writer && (last_write.node != holdings->writer || last_write.when + WRITES_EVERY < world_now))
 		fail("a stall of all log disks costs host%u the volume", NUMBER(holdings->writer));
 	for_each_service(service) {
 		node = holdings->owners[service - services];
-		if (!node)
+		if (!node || has_lagged(node, resumed))
 			continue;
 		if (service->address && wire_sender(service->address) != node->host)
 			fail("a stall of all log disks costs host%u the address of %s", NUMBER(node), service->name);
@@ -107,17 +113,6 @@ static void holdings_check(const struct holdings *holdings)
 		    unit_main(node, service->apps->name) != holdings->apps[service - services])
 			fail("a stall of all log disks stops %s on host%u", service->name, NUMBER(node));
 	}
-}
-
-/* The writes that have waited can outrun a small LogSize. A host that lags renews nothing. */
-static bool has_overrun_a_log(uint64_t resumed)
-{
-	const struct node *node;
-
-	for_each_member(node)
-		if (settings.sizes[0] && node->behind_at >= resumed)
-			return true;
-	return false;
 }
 
 bool check_stall(struct step *step)
@@ -133,8 +128,8 @@ bool check_stall(struct step *step)
 	task_sleep(SECOND + pick(step, 2 * SECOND));
 	resets_forbidden = "in a stall of all log disks";
 	end = world_now + disks_stall(step);
-	for (; world_now < end + AFTERMATH && !has_overrun_a_log(end); task_sleep(LOOK))
-		holdings_check(&holdings);
+	for (; world_now < end + AFTERMATH; task_sleep(LOOK))
+		holdings_check(&holdings, end);
 	resets_forbidden = NULL;
 	for_each_member(node)
 		process_signal(holdings.locks[node - nodes], SIGKILL);

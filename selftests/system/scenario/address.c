@@ -72,7 +72,7 @@ SCENARIO(a_frozen_owner_sends_for_four_fifths_of_its_lease_at_most)
 }
 
 /* Without it there is no quorum, so it still owns the service when it resumes. */
-SCENARIO(a_pause_does_not_count_towards_the_tolerance)
+SCENARIO(a_long_pause_is_no_failure_of_the_owner)
 {
 	found(2, "");
 	web = service_new("web");
