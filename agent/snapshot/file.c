@@ -236,7 +236,7 @@ static int wrong(struct snapshot_reader *reader, uint64_t at,
 	int n;
 
 	n = snprintf(reader->error, sizeof(reader->error),
-		     "%s, offset %" PRIu64 ": ", reader->path, at);
+		     "%.*s, offset %" PRIu64 ": ", PATH_MAX, reader->path, at);
 	va_start(args, format);
 	vsnprintf(reader->error + n, sizeof(reader->error) - n, format, args);
 	va_end(args);

@@ -430,9 +430,22 @@ static void a_slot_that_leaves_no_room_is_not_restored(void **state)
 	assert_int_equal(access(process.config.state_directory, F_OK), -1);
 }
 
+static void a_path_that_is_too_long_is_refused(void **state)
+{
+	static struct snapshot_reader reader;
+	static char path[2 * PATH_MAX];
+
+	(void)state;
+	memset(path, 'a', sizeof(path) - 1);
+	assert_int_equal(snapshot_open(&reader, AT_FDCWD, path), -1);
+	assert_non_null(strstr(reader.error, "cannot open: File name too long"));
+	snapshot_close(&reader);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_path_that_is_too_long_is_refused),
 		cmocka_unit_test_setup_teardown(what_was_written_is_read,
 						setup, teardown),
 		cmocka_unit_test_setup_teardown(torn_anywhere_it_is_refused,
