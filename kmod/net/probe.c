@@ -15,11 +15,7 @@ void paxos_probe_at(struct paxos_group *group, u8 type, u8 to, u32 stamp,
 {
 	struct paxos_core *core = &group->core;
 	struct paxos_message message = {
-		.type = type,
-		.from = core->settings.self,
-		.to = to,
-		.epoch = core->config.epoch,
-		.commit = core->commit,
+		PAXOS_HEADER(core, type, to),
 		.stamp = stamp,
 	};
 

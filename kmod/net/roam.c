@@ -260,11 +260,7 @@ static void roam_answer(struct paxos_group *group,
 {
 	struct paxos_core *core = &group->core;
 	struct paxos_message reply = {
-		.type = PAXOS_PATH_REPLY,
-		.from = core->settings.self,
-		.to = question->from,
-		.epoch = core->config.epoch,
-		.commit = core->commit,
+		PAXOS_HEADER(core, PAXOS_PATH_REPLY, question->from),
 	};
 
 	if (question->type == PAXOS_PROBE) {
