@@ -19,5 +19,7 @@ static inline int wrong(char *error, size_t size, const char *format, ...)
 
 /* The same, but yields @result. */
 #define wrong_with(result, ...)	(wrong(__VA_ARGS__), (result))
+/* The same, unless @error says something already. */
+#define wrong_first(error, ...)	((void)(*(error) || wrong(error, __VA_ARGS__)))
 
 #endif

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "base/clock.h"
 #include "base/say.h"
+#include "base/wrong.h"
 #include "kernel.h"
 #include "lockspaces.h"
 #include "resource/inert.h"
@@ -180,16 +180,7 @@ void lockspaces_hear(struct dlm *dlm)
 /* --- One step ---------------------------------------------------------------- */
 
 /* Set what the lockspace waits for. Returns 0: look again later. */
-__attribute__((format(printf, 2, 3)))
-static int wait_for(struct lockspace *ls, const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(ls->why, sizeof(ls->why), format, args);
-	va_end(args);
-	return 0;
-}
+#define wait_for(ls, ...) wrong_with(0, (ls)->why, sizeof((ls)->why), __VA_ARGS__)
 
 /* Returns 1 if the store has to be looked at again, or 0. */
 static int change(struct dlm *dlm, struct lockspace *ls)

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 #include "base/say.h"
+#include "base/wrong.h"
 #include "fence/disk.h"
 #include "fence/lease.h"
 #include "fence/takeover.h"
@@ -15,16 +14,7 @@
  */
 #define CHECK_LOOKS 60
 
-__attribute__((format(printf, 2, 3)))
-static void complain(char why[DISK_WHY], const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	if (!*why)
-		vsnprintf(why, DISK_WHY, format, args);
-	va_end(args);
-}
+#define complain(why, ...) wrong_first(why, DISK_WHY, __VA_ARGS__)
 
 bool disk_explain(const char *device, int error, char why[DISK_WHY])
 {

@@ -206,7 +206,7 @@ static void take_one(struct http1 *http1, struct bytes body)
 	if (request)
 		why = json_read(message, request, body, &used, arena);
 	if (why)
-		call_abort(http1->call, GRPC_INVALID_ARGUMENT, "%s", why);
+		call_abort(http1->call, GRPC_INVALID_ARGUMENT, why);
 	else
 		call_take(http1->call, request);
 }
@@ -229,8 +229,7 @@ static struct bytes take_some(struct http1 *http1, struct bytes body)
 			why = json_read(message, request, body, &used, arena);
 		pace_spend(REQUEST_WORK + BYTE_WORK * used);
 		if (why)
-			call_abort(http1->call, GRPC_INVALID_ARGUMENT, "%s",
-				   why);
+			call_abort(http1->call, GRPC_INVALID_ARGUMENT, why);
 		else if (used)
 			call_take(http1->call, request);
 		arena_free(arena);

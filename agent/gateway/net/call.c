@@ -125,8 +125,7 @@ static int expire(sd_event_source *source, uint64_t due, void *context)
 			add_timed(call);
 			continue;
 		}
-		call_abort(call, GRPC_DEADLINE_EXCEEDED,
-			   "context deadline exceeded");
+		call_abort(call, GRPC_DEADLINE_EXCEEDED, "context deadline exceeded");
 	}
 	if (!wire->timed)
 		return 0;
@@ -274,15 +273,8 @@ void call_gone(struct call *call)
 	call_free(call);
 }
 
-void call_abort(struct call *call, enum grpc_status status, const char *format,
-		...)
+void call_abort(struct call *call, enum grpc_status status, const char *text)
 {
-	char text[1024];
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(text, sizeof(text), format, args);
-	va_end(args);
 	hang_up(call, status, text);
 	call_gone(call);
 }

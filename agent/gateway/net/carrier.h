@@ -47,8 +47,7 @@ void call_take(struct call *call, const void *request);
 void call_closed(struct call *call);
 void call_gone(struct call *call);
 /* End it from this side, for a reason that the service does not know. */
-__attribute__((format(printf, 3, 4)))
-void call_abort(struct call *call, enum grpc_status status, const char *format, ...);
+void call_abort(struct call *call, enum grpc_status status, const char *text);
 void call_room(struct call *call);
 /* Bytes that it takes of the budget for requests. */
 size_t call_memory(struct call *call);

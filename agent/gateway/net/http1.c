@@ -468,8 +468,7 @@ static void leave(void *session)
 
 	http1->ends = true;
 	if (http1->call && http1->method->many_responses)
-		call_abort(http1->call, GRPC_UNAVAILABLE, "%s",
-			   dialect.stopped);
+		call_abort(http1->call, GRPC_UNAVAILABLE, dialect.stopped);
 }
 
 static void end(void *session)

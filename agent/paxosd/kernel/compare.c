@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Is the group that the kernel has already the one that the file describes? */
 
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
+#include "base/wrong.h"
 #include "kernel/members.h"
 
 struct comparison {
@@ -13,17 +12,7 @@ struct comparison {
 	size_t size;
 };
 
-__attribute__((format(printf, 2, 3)))
-static void differs(struct comparison *comparison, const char *format, ...)
-{
-	va_list args;
-
-	if (comparison->difference[0])
-		return;
-	va_start(args, format);
-	vsnprintf(comparison->difference, comparison->size, format, args);
-	va_end(args);
-}
+#define differs(comparison, ...) wrong_first((comparison)->difference, (comparison)->size, __VA_ARGS__)
 
 static void compare_number(struct comparison *comparison, const char *name,
 			   uint64_t kernel, uint64_t file)

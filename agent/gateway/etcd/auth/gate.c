@@ -78,7 +78,7 @@ static void lasting_remove(struct ticket *ticket)
 static void ticket_end(struct ticket *ticket, enum grpc_status status, const char *text)
 {
 	if (ticket->passed && ticket->method->gone)
-		call_abort(ticket->call, status, "%s", text);
+		call_abort(ticket->call, status, text);
 	else
 		call_fail(ticket->call, status, "%s", text);
 }

@@ -381,7 +381,7 @@ static void refuse(struct stream *stream, enum grpc_status status,
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
 	if (stream->call)
-		call_abort(stream->call, status, "%s", text);
+		call_abort(stream->call, status, text);
 	else
 		finish(stream, status, text);
 }

@@ -288,8 +288,7 @@ static void leave(void *session)
 	/* Others will still be answered. */
 	for (stream = http2->streams; stream; stream = stream->next)
 		if (stream->call && stream->method->many_responses)
-			call_abort(stream->call, GRPC_UNAVAILABLE, "%s",
-				   dialect.stopped);
+			call_abort(stream->call, GRPC_UNAVAILABLE, dialect.stopped);
 	nghttp2_submit_goaway(
 		http2->session, NGHTTP2_FLAG_NONE,
 		nghttp2_session_get_last_proc_stream_id(http2->session),
@@ -303,8 +302,7 @@ static void no_leader(void *session)
 
 	for (stream = http2->streams; stream; stream = stream->next)
 		if (stream->call && stream->needs_leader)
-			call_abort(stream->call, GRPC_UNAVAILABLE, "%s",
-				   dialect.no_leader);
+			call_abort(stream->call, GRPC_UNAVAILABLE, dialect.no_leader);
 }
 
 static void end(void *session)
