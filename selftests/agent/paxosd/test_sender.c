@@ -138,6 +138,28 @@ static void test_replays_count_per_host(void **state)
 	assert_int_equal(beat(AWAY, 4, 8), SENDER_NEW);
 }
 
+static void test_replay_is_challenged_anew(void **state)
+{
+	(void)state;
+	assert_int_equal(beat(HOME, 5, 7), SENDER_MEMBER);
+	heartbeat.echo = challenge_own(&sender.challenge);
+	assert_int_equal(beat(HOME, 4, 7), SENDER_REPLAY);
+	sender_reconsider(&sender, &heartbeat, now);
+	assert_int_equal(beat(HOME, 4, 7), SENDER_REPLAY);
+	/* After a silence, only who can echo a new challenge gets to be judged. */
+	now += SENDER_FRESH_NS;
+	assert_true(challenge_is_met(&sender.challenge, &heartbeat));
+	sender_reconsider(&sender, &heartbeat, now);
+	assert_false(challenge_is_met(&sender.challenge, &heartbeat));
+	assert_int_equal(beat(HOME, 4, 7), SENDER_MEMBER);
+	/* An earlier generation stays a replay. */
+	assert_int_equal(beat(HOME, 2ULL << 32, 7), SENDER_MEMBER);
+	now += SENDER_FRESH_NS;
+	assert_int_equal(beat(HOME, 4, 7), SENDER_REPLAY);
+	sender_reconsider(&sender, &heartbeat, now);
+	assert_int_equal(beat(HOME, 4, 7), SENDER_REPLAY);
+}
+
 #define TEST(name) cmocka_unit_test_setup(test_##name, begin)
 
 int main(void)
@@ -149,6 +171,7 @@ int main(void)
 		TEST(copy_of_an_older_build),
 		TEST(nat_changes_only_the_port),
 		TEST(replays_count_per_host),
+		TEST(replay_is_challenged_anew),
 	};
 
 	return cmocka_run_group_tests_name("sender", tests, NULL, NULL);

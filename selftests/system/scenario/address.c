@@ -124,6 +124,35 @@ SCENARIO(nor_if_its_check_needs_the_address)
 	wait_for_the_lock(1);
 }
 
+SCENARIO(an_owner_that_loses_its_address_does_not_finish_a_slow_start)
+{
+	struct snapshot *snapshot;
+
+	hosts[1].revertible = true;
+	found(3, "");
+	lead(3);
+	web = service_new("web");
+	web->address = ADDRESS;
+	web->n_apps = 1;
+	web->apps->start_takes = 200 * SECOND;
+	web->lines = "StartTimeout = 300s\n";
+	service_install(web, NODE(1));
+	UNTIL(answers(1));
+	service_install(web, NODE(2));
+	UNTIL(logged(2, "standby"));
+	task_sleep(SECOND);
+	snapshot = node_snapshot(NODE(1));
+	ON(1, "paxosctl kv put later x");
+	task_sleep(SECOND);
+	NODE(1)->wounded = true;
+	node_resume(NODE(1), snapshot, false);
+	UNTIL(NODE(1)->renewed && !answers(1));
+	for (unsigned int host = 1; host <= 3; host++)
+		hosts[host].disk->frozen_until = world_now + 20 * SECOND;
+	task_sleep(20 * SECOND);
+	CHECK(logged(1, "must stop: waiting for " ADDRESS));
+}
+
 SCENARIO(nor_is_one_that_outlasts_a_start)
 {
 	unsigned int host;
