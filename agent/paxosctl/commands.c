@@ -182,7 +182,7 @@ const struct command commands[] = {
 		.operands = "grant|keep|revoke|show|list",
 		.least = 1,
 		.most = 2,
-		.summary = "Grant, keep, revoke or list leases",
+		.summary = "Grant, keep, revoke or show leases",
 		.about = "grant TTL, keep ID, revoke ID, show ID, or list. A lease that is not renewed\n"
 			 "(keep) within its TTL expires, and its keys are deleted. show says how soon.",
 		.options = kv_lease_options,
