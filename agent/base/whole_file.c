@@ -50,6 +50,15 @@ int whole_file_settle(const char *path)
 	return error ? -1 : 0;
 }
 
+int whole_file_directory(const char *path, unsigned int mode)
+{
+	const bool existed = mkdir(path, mode);
+
+	if (existed && errno != EEXIST)
+		return -1;
+	return !whole_file_settle(path) || (existed && (errno == EACCES || errno == EROFS)) ? 0 : -1;
+}
+
 int whole_file_sync(const char *path)
 {
 	/* A FIFO must not block this. */

@@ -16,6 +16,8 @@ int whole_file_write(const char *path, const char *text, size_t size);
 int whole_file_settle(const char *path);
 /* The same, after syncing the file itself. */
 int whole_file_sync(const char *path);
+/* The same, after making a directory. Even if that exists: its maker may not have got so far. */
+int whole_file_directory(const char *path, unsigned int mode);
 /*
  * Before a secret is written to @fd: if that is a regular file, which a shell may have created
  * with any umask, only its owner may use it from now on. 0, or -1 with errno.

@@ -149,12 +149,11 @@ static const char *choice_read(const char *path, uint32_t *group)
  */
 static void choice_write(const char *path, uint32_t group)
 {
-	char text[16], copy[PATH_MAX + 24], *directory = dirname(strcpy(copy, path));
+	char text[16], copy[PATH_MAX + 24];
+	const int failed = whole_file_directory(dirname(strcpy(copy, path)), 0755);
 
-	if (!mkdir(directory, 0755))
-		whole_file_settle(directory);
 	snprintf(copy, sizeof(copy), "%s.draft-%d", path, getpid());
-	if (whole_file_write(copy, text, sprintf(text, "%" PRIu32 "\n", group)) ||
+	if (failed || whole_file_write(copy, text, sprintf(text, "%" PRIu32 "\n", group)) ||
 	    whole_file_sync(copy) || rename(copy, path) || whole_file_settle(path))
 		say_warning("cannot write %s: %m. Set Group = %" PRIu32 " before you add another group",
 			    path, group);

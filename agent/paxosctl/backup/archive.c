@@ -224,7 +224,7 @@ int archive_open(struct archive *archive, uint32_t timeout)
 
 	archive->directory = -1;
 	archive->lock = -1;
-	if (mkdir(path, 0700) ? errno == EEXIST : !whole_file_settle(path))
+	if (!whole_file_directory(path, 0700))
 		archive->directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (archive->directory >= 0 && !fstat(archive->directory, &status) &&
 	    (!(status.st_mode & 077) || !fchmod(archive->directory, 0700)))

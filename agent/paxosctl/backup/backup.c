@@ -107,10 +107,8 @@ int run_backup(const struct arguments *arguments)
 	if (config_read_offline(&config, path, error, sizeof(error)))
 		return wrong(arguments, "%s", error);
 	/* A missing --directory may be a missing mount, so only the default is created. */
-	if (!parent && !mkdir(BACKUPS, 0755))
-		whole_file_settle(BACKUPS);
-	if (!parent && !mkdir(DIRECTORY, 0700))
-		whole_file_settle(DIRECTORY);
+	if (!parent && (whole_file_directory(BACKUPS, 0755) || whole_file_directory(DIRECTORY, 0700)))
+		return wrong(arguments, DIRECTORY ": cannot create: %s", strerror(errno));
 	snprintf(archive.path, sizeof(archive.path), "%s/%s", parent ?: DIRECTORY, name);
 	result = archive_open(&archive, timeout) ?: backup_take(&archive, config.group, name);
 	archive_close(&archive);

@@ -207,7 +207,6 @@ void state_close(struct state *state)
 static int make_directories(char *path, char *error, size_t size)
 {
 	char *slash = strrchr(path, '/');
-	bool existed;
 
 	if (!slash)
 		return 0;
@@ -215,15 +214,9 @@ static int make_directories(char *path, char *error, size_t size)
 	if (make_directories(path, error, size))
 		return -1;
 	*slash = '/';
-	existed = !access(path, F_OK);
-	if (!existed && mkdir(path, 0700))
-		return wrong(error, size, "%s: cannot create: %s", path,
-			     strerror(errno));
-	if (!whole_file_settle(path) ||
-	    (existed && (errno == EACCES || errno == EROFS)))
-		return 0;
-	return wrong(error, size, "%s: cannot sync its parent: %s", path,
-		     strerror(errno));
+	if (whole_file_directory(path, 0700))
+		return wrong(error, size, "%s: cannot create: %s", path, strerror(errno));
+	return 0;
 }
 
 bool state_is_blank(const char *name)

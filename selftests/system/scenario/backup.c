@@ -76,6 +76,28 @@ SCENARIO(a_power_cut_at_any_write_leaves_a_good_backup)
 	interrupt_everywhere(cut_power_at);
 }
 
+SCENARIO(directories_that_a_failed_run_has_made_outlast_a_power_cut)
+{
+	struct disk *disk;
+
+	found(1, "");
+	disk = NODE(1)->host->disk;
+	for (unsigned int round = 0; round < 8; round++) {
+		insist(NULL, NODE(1), "paxosctl kv put key x");
+		tree_remove(NODE(1)->host, "/var/backups");
+		disk_sync_all(disk);
+		NODE(1)->troubled = world_now + SECOND;
+		disk->caches_writes = true;
+		disk->broken_until = world_now + 10 * MILLISECOND;
+		CHECK(run(NULL, NODE(1), BACKUP)->status);
+		task_sleep(10 * MILLISECOND);
+		insist(NULL, NODE(1), BACKUP);
+		power_off(1);
+		CHECK(tree_find(NODE(1)->host, DIRECTORY));
+		power_on(1);
+	}
+}
+
 static bool kill_at(struct process *process, unsigned int at)
 {
 	process->stops_in = 3 * at;
