@@ -25,6 +25,7 @@
 /**
  * struct account - what speaks for a reset of one host
  * @boot: in which it was last seen running
+ * @opened_in: the boot in which it last had the volume
  * @missed: by look: it was out of touch
  * @armed: it may be: it has had the volume in this boot, and paxos-dlm has not had time to notice its end
  * @lapsed: it may have lost its lease in this boot, while it was armed
@@ -36,7 +37,7 @@
  * @hung: when a pause that was too long for a watchdog last lasted
  */
 static struct account {
-	unsigned int boot;
+	unsigned int boot, opened_in;
 	bool missed[LOOKS_MAX], armed, lapsed, due;
 	uint64_t unwell, unsettled, mapped, paused, hung;
 } accounts[HOSTS_MAX];
@@ -235,6 +236,12 @@ void resets_note_opening(const struct host *host)
 	account_follow_power(account, host);
 	account->armed = true;
 	account->mapped = world_now;
+	account->opened_in = host->boots;
+}
+
+bool resets_has_rebooted(const struct host *host)
+{
+	return accounts[host->number - 1].opened_in != host->boots;
 }
 
 /* A running clone hangs while it waits for its turn. */

@@ -136,13 +136,13 @@ static void follow_refusal(struct node *node, const char *refusal)
 	unit_start(node, DLM_UNIT);
 }
 
-static bool is_off(unsigned int id)
+static bool is_off_or_rebooted(unsigned int id)
 {
 	const struct node *node;
 
 	for_each_member(node)
 		if (node->id == id)
-			return node->off;
+			return node->off || resets_has_rebooted(node->host);
 	return true;
 }
 
@@ -157,8 +157,9 @@ static void administer(void *context)
 		if (*duty->refusal)
 			follow_refusal(node, duty->refusal);
 		*duty->refusal = '\0';
-		if (duty->confirm && is_off(duty->confirm))
-			run(NULL, node, "paxosctl fence --off %u", duty->confirm);
+		if (duty->confirm && is_off_or_rebooted(duty->confirm))
+			run(NULL, node->id == duty->confirm ? cluster_other(&(struct step){ 0 }, node) : node,
+			    "paxosctl fence --off %u", duty->confirm);
 		duty->confirm = 0;
 		if (duty->close && unit_is_enabled(node, VOLUME_UNIT)) {
 			reached("the administrator closes the volume when told to");

@@ -60,6 +60,8 @@ extern const char *resets_forbidden;
 void resets_note_election(void);
 /* @host begins to open the volume. */
 void resets_note_opening(const struct host *host);
+/* Has it, since it last did? */
+bool resets_has_rebooted(const struct host *host);
 /* Another host is about to fence @host, or has done so: @how. */
 void resets_check_fenced(const struct host *host, const char *how);
 /* Wait until nothing that has happened could excuse a reset any more. */

@@ -149,6 +149,33 @@ SCENARIO(so_does_a_later_generation_after_all_hosts_have_moved)
 	CHECK(NODE(3)->renewed);
 }
 
+/* The leader boots with a file that has its former address, and has yet to hear it. */
+SCENARIO(and_a_member_that_has_moved_by_itself)
+{
+	struct snapshot *snapshot;
+
+	hosts[3].revertible = true;
+	found(3, "");
+	node_renumber(NODE(3));
+	NODE(3)->renumbered = true;
+	config_derive(NODE(3), NODE(3));
+	insist(NULL, NODE(3), "paxosctl member move 3 %s:7400", node_address(NODE(3)));
+	node_reload(&calm, NODE(3));
+	NODE(3)->renumbered = false;
+	check_fine();
+	snapshot = node_snapshot(NODE(3));
+	ON(3, "paxosctl kv put later x");
+	task_sleep(2 * SECOND);
+	NODE(3)->wounded = true;
+	host_isolate(&hosts[3], 1);
+	node_reboot(NODE(1));
+	lead(1);
+	node_resume(NODE(3), snapshot, false);
+	host_isolate(&hosts[3], -1);
+	UNTIL(NODE(3)->renewed || NODE(3)->refused);
+	CHECK(NODE(3)->renewed);
+}
+
 SCENARIO(but_after_a_silence_it_asks_for_a_person)
 {
 	revert_among_strangers(6 * SECOND);

@@ -225,6 +225,20 @@ SCENARIO(a_host_that_is_disarmed_without_its_agent_is_not_fenced)
 	task_sleep(20 * SECOND);
 }
 
+/* Its watchdog was no proof, and it cannot tell the others of its reboot before it is a member. */
+SCENARIO(a_holder_with_a_new_mainboard_is_told_to_confirm_its_reboot)
+{
+	fencing.command = true;
+	found_with_volume();
+	power_switch.fails++;
+	NODE(3)->wounded = true;
+	node_switch_off(NODE(3));
+	hosts[3].product++;
+	node_switch_on(NODE(3));
+	node_await_vote(NODE(3));
+	CHECK(logged(3, "has rebooted*fence --off 3"));
+}
+
 SCENARIO(a_fence_command_that_fails_is_retried)
 {
 	hosts_are_virtual = true;
