@@ -8,6 +8,8 @@
 #include "resource/placement.h"
 #include "settings.h"
 
+#define PENDING_MS	5000	/* systemd goes on with the start, and the next call joins it */
+
 /* What an operation on a part found. The worst comes last. */
 enum verdict {
 	VERDICT_GOOD,

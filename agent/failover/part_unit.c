@@ -10,7 +10,6 @@
 #define NOT_LOADED	5
 #define KILL_MS		10000
 #define DRAIN_MS	200
-#define PENDING_MS	5000	/* systemd goes on with the start, and the next call joins it */
 
 static const char *property(const struct job *job, const char *name, char value[32])
 {

@@ -309,15 +309,17 @@ static bool stop(const struct settings *used, uint32_t timeout, bool persist)
 /* While a unit takes its time, the parts before it must stay healthy. */
 static enum verdict start(const char **why)
 {
-	const uint64_t began = session_now();
-	uint64_t troubled = 0;
+	uint64_t began = session_now(), troubled = 0;
 
 	for (;;) {
+		const uint64_t expected = session_now() + PENDING_MS + EAGER_MS;
 		const enum verdict verdict = parts_start(settings->policy.start, must_stop, why);
 		const uint64_t now = session_now();
 		enum verdict health;
 		const char *trouble;
 
+		/* A wait for a volume or an address has its own limit, and is not the units' time. */
+		began += MAX(now, expected) - expected;
 		if (verdict != VERDICT_UNCHECKED || must_stop() || is_overdue(began))
 			return verdict;
 		health = parts_look(look_timeout(), must_stop, &trouble);

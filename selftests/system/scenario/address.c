@@ -153,7 +153,30 @@ SCENARIO(an_owner_that_loses_its_address_does_not_finish_a_slow_start)
 	CHECK(logged(1, "must stop: waiting for " ADDRESS));
 }
 
-SCENARIO(nor_is_one_that_outlasts_a_start)
+SCENARIO(the_wait_leaves_the_units_their_time_to_start)
+{
+	found(3, "");
+	lead(3);
+	web = service_new("web");
+	web->address = ADDRESS;
+	web->n_apps = 1;
+	web->apps->start_takes = 10 * SECOND;
+	service_install(web, NODE(1));
+	UNTIL(service_runs_on(web, NODE(1)));
+	service_install(web, NODE(2));
+	service_install(web, NODE(3));
+	check_fine();
+	for (unsigned int host = 1; host <= 3; host++)
+		hosts[host].disk->latency = 200 * MILLISECOND;
+	power_off(1);
+	UNTIL(logged(2, ": starting"));
+	for (unsigned int host = 1; host <= 3; host++)
+		hosts[host].disk->frozen_until = world_now + 14 * SECOND;
+	UNTIL(service_runs_on(web, NODE(2)));
+	CHECK(!logged(2, "failure 1 of"));
+}
+
+SCENARIO(a_wait_that_outlasts_a_start_is_no_failure)
 {
 	unsigned int host;
 
