@@ -136,7 +136,7 @@ static int gap_step(struct snapshot *snapshot, uint64_t after)
 	if (newest == after && !names_unsaved(&snapshot->needed, &snapshot->content))
 		return gap_copy(snapshot);
 	atomic_store(&replica.snapshots.wanted, true);
-	return snapshot->failed ? -1 : 0;
+	return atomic_load(&replica.snapshots.fails) ? -1 : 0;
 }
 
 void gap_look(struct snapshot *snapshot)

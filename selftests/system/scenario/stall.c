@@ -103,3 +103,24 @@ SCENARIO(a_frozen_leader_gives_way_even_if_a_write_takes_over_a_second)
 	fill(1, 1, 20);
 	UNTIL(state(2, "leader") > 1);
 }
+
+/* A log that is full waits for it, and its member with it. */
+SCENARIO(a_snapshot_that_a_stall_has_ended_is_taken_again_at_once)
+{
+	struct process *import;
+	unsigned int taken;
+
+	size = 1;
+	found(size, "SnapshotAfter = 1M\n");
+	ON(1, "client import 4 30000 100 200");
+	import = command_start(NODE(1), "client import 1 30000 100 20000");
+	while (!tree_has(&hosts[1], STATE, "snapshot.new")) {
+		CHECK(!import->ended);
+		task_sleep(10 * MICROSECOND);
+	}
+	stall_all(15 * SECOND);
+	task_sleep(14 * SECOND);
+	taken = logged(1, "snapshot at slot");
+	task_sleep(3 * SECOND);
+	CHECK(logged(1, "that snapshot has ended") && logged(1, "snapshot at slot") > taken);
+}

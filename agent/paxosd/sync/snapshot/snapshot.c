@@ -115,7 +115,6 @@ static int fails(struct snapshot *snapshot, const char *format, ...)
 	const uint64_t now = agent_now();
 	va_list args;
 
-	snapshot->failed = now;
 	atomic_store(&replica.snapshots.fails, true);
 	va_start(args, format);
 	vsnprintf(snapshot->error, sizeof(snapshot->error), format, args);
@@ -256,8 +255,7 @@ static int take_begun(struct snapshot *snapshot,
 	return result ?: 1;
 }
 
-static int adopt_taken(struct snapshot *snapshot,
-		       const struct consumer_snapshot *begun, uint64_t began)
+static int adopt_taken(struct snapshot *snapshot, const struct consumer_snapshot *begun)
 {
 	verified_forget();
 	if (!verify(snapshot, begun->slot, &snapshot->content))
@@ -269,16 +267,16 @@ static int adopt_taken(struct snapshot *snapshot,
 		  "snapshot at slot %" PRIu64 ": %" PRIu64
 		  " bytes of %u subsystems, in %" PRIu64 " ms",
 		  begun->slot, snapshot->content.size, begun->consumers.n,
-		  (agent_now() - began) / 1000000);
+		  (agent_now() - snapshot->began) / 1000000);
 	return 0;
 }
 
 static int take(struct snapshot *snapshot)
 {
-	const uint64_t began = agent_now();
 	static struct consumer_snapshot begun;	/* too large for a stack */
 	int result;
 
+	snapshot->began = agent_now();
 	if (atomic_load(&storage.state.lost))
 		return fails(snapshot, "the state directory is gone");
 	if (atomic_load(&replica.snapshots.digests.withheld))
@@ -297,12 +295,11 @@ static int take(struct snapshot *snapshot)
 	/* The consumers need not hold their views while the file is verified. */
 	if (result > 0) {
 		atomic_store(&replica.snapshots.unpruned, true);
-		result = adopt_taken(snapshot, &begun, began);
+		result = adopt_taken(snapshot, &begun);
 		atomic_store(&replica.snapshots.unpruned, false);
 	}
 	if (result)
 		return result;
-	snapshot->failed = 0;
 	snapshot->told = 0;
 	atomic_store(&replica.snapshots.fails, false);
 	atomic_store(&replica.snapshots.wanted, false);
@@ -328,9 +325,8 @@ static bool is_due(struct snapshot *snapshot)
 	else
 		snapshot->due = 0;
 	return snapshot->consumers.commit &&
-	       (!snapshot->failed ||
-		agent_now() - snapshot->failed >=
-			RETRY_NS + snapshot->wasted * RETRY_BYTE_NS) &&
+	       (!atomic_load(&shared->fails) ||
+		agent_now() - snapshot->began >= RETRY_NS + snapshot->wasted * RETRY_BYTE_NS) &&
 	       (fresh || (snapshot->due && pace_has_turn(slot, size, snapshot->due)));
 }
 
@@ -459,7 +455,7 @@ static void look_for_divergence(struct snapshot *snapshot)
 static void report(struct snapshot *snapshot)
 {
 	const uint64_t slot = snapshot->content.about.slot;
-	const bool unsaved = snapshot->failed &&
+	const bool unsaved = atomic_load(&replica.snapshots.fails) &&
 			     atomic_load(&replica.snapshots.wanted);
 	const char *missing = subsystem_missing(snapshot, &snapshot->consumers);
 

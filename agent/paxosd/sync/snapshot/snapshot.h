@@ -85,7 +85,7 @@ struct snapshots {
  * @tried: when it was last tried to load a missing one
  * @told_missing: when a failure of that was last logged, 0: it does not fail
  * @damaged: highest slot of a damaged file that was logged
- * @failed: when taking one last failed
+ * @began: when the last attempt to take one did
  * @wasted: bytes that were written for it
  * @told: when that was last logged
  * @unread: when it last failed to give a consumer what it lacks
@@ -108,7 +108,7 @@ struct snapshot {
 	uint64_t tried;
 	uint64_t told_missing;
 	uint64_t damaged;
-	uint64_t failed;
+	uint64_t began;
 	uint64_t wasted;
 	uint64_t told;
 	uint64_t unread;
