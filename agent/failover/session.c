@@ -158,6 +158,7 @@ static const char *session_exchange(void)
 {
 	struct presence *presence = &session.presence;
 	const uint64_t stop_mod = session.view.stop.mod;
+	const struct host_report *stored;
 	const struct paxos_result *result;
 	static struct group_state state;
 	struct presence stale = { 0 };
@@ -181,6 +182,10 @@ static const char *session_exchange(void)
 	if (result->error)
 		return result->text;
 	revision = result->revision;
+	/* A host that was reverted to a snapshot has sent more than it remembers. */
+	stored = &session.view.hosts[presence->self].report;
+	if (stored->role != presence->report.role || !*stored->trouble != !*presence->report.trouble)
+		presence->sent[0] = '\0';
 	result = inert_read(store_in_time(), PAXOS_F_LOCAL, &session.inert);
 	if (result->error)
 		return result->text;

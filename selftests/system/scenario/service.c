@@ -340,3 +340,19 @@ SCENARIO(an_owner_records_a_failure_however_slow_the_disks_are)
 	UNTIL(logged(1, "failure 1 of"));
 	UNTIL(!look(NODE(3), "paxosctl kv get -s dlm/failover/app/failed/1")->status);
 }
+
+/* It keeps the lease of its report, and believes that it has sent the last one. */
+SCENARIO(an_owner_that_is_reverted_to_a_standby_corrects_its_report)
+{
+	struct snapshot *snapshot;
+
+	hosts[2].revertible = true;
+	define();
+	start();
+	snapshot = node_snapshot(NODE(2));
+	FAILOVER("move app");
+	settles_on(2);
+	NODE(2)->wounded = true;
+	node_resume(NODE(2), snapshot, false);
+	UNTIL(NODE(2)->renewed && (RUNS(1) || RUNS(2)));
+}
