@@ -303,7 +303,7 @@ bool fence_is_armed(struct store *store, uint8_t id, struct fence_host *host)
 
 /* --- Removing a member ------------------------------------------------------ */
 
-/* A broken store must not prevent the removal that repairs the group. */
+/* This host catches up if it can. But a broken store must not prevent the removal that repairs the group. */
 int fence_check_removal(const struct asking *asking, uint8_t id)
 {
 	static struct group_state state;
@@ -315,6 +315,7 @@ int fence_check_removal(const struct asking *asking, uint8_t id)
 		return EXIT_FINE;
 	if (store_open(asking->arguments, &store))
 		return EXIT_ERROR;
+	paxos_call(store.client, &(struct paxos_request){ .op = PAXOS_OP_BARRIER });
 	armed = fence_is_armed(&store, id, &host);
 	store_close(&store);
 	if (!armed)

@@ -175,6 +175,20 @@ SCENARIO(an_armed_host_is_not_removed)
 	check_unharmed();
 }
 
+SCENARIO(nor_by_a_member_that_lags)
+{
+	found_with_volume();
+	lead(2);
+	power_off(1);
+	volume_disable(NODE(3));
+	volume_await_writer(NODE(3));
+	tree_remove(NODE(2)->host, ENABLED_UNITS "/" VOLUME_UNIT);
+	fill(2, 5000, 100);
+	power_on(1);
+	UNTIL(state(1, "leader"));
+	REFUSED(1, "host 2 is armed", 1, "paxosctl member remove 2");
+}
+
 /* As operate.md says. */
 static void start_over(unsigned int host)
 {
