@@ -67,7 +67,7 @@ static int leave_check(const struct group_state *state)
 	else if (state->voters == 1ULL << (state->self - 1))
 		say_error("member %u is the last voter of group %u, so it cannot leave: first let another host join",
 			  state->self, group);
-	else if ((service = failover_held(&netlinks.attached, group, state->self)))
+	else if (state->leader && (service = failover_held(&netlinks.attached, group, state->self)))
 		say_error("this host runs the service %s: first hand it over with systemctl disable --now paxos-failover@%s",
 			  service, service);
 	else

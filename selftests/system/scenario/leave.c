@@ -198,6 +198,19 @@ SCENARIO(a_host_that_was_dead_learns_of_its_removal)
 	UNTIL(tree_has(&hosts[4], "/var/lib/paxos", "1.removed-*"));
 }
 
+SCENARIO(even_if_its_outdated_store_says_that_it_runs_a_service)
+{
+	begin(3);
+	ON(3, "paxosctl kv put --reserved dlm/failover/web/owner/0 3");
+	cut(1, 3, TRAFFIC_KERNEL);
+	cut(2, 3, TRAFFIC_KERNEL);
+	forget(3);
+	insist(NULL, NODE(1), "paxosctl kv del --reserved dlm/failover/web/owner/0");
+	insist(NULL, NODE(1), "paxosctl member remove 3");
+	UNTIL(!state(3, "leader"));
+	leave_by_command(3);
+}
+
 SCENARIO(or_is_told_to_look_for_members_that_have_moved)
 {
 	begin(3);
