@@ -51,6 +51,8 @@ int group_compare(struct netlink *netlink, const struct config *config, bool fou
 		  char *difference, size_t size);
 int group_attach(struct netlink *netlink, uint32_t group,
 		 struct group_state *state);
+/* Add the attributes that a record of @type has, but not its lsn. */
+void group_put_record(struct nlmsghdr *message, const struct record *record, uint8_t type);
 /* Records are sent in batches. Do not use @netlink otherwise until the end. */
 void group_restore_begin(struct netlink *netlink, uint32_t group);
 int group_restore(struct netlink *netlink, uint32_t group,

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "kernel/group.h"
 #include "kernel/kernel_learn.h"
 #include "member/group_state.h"
 
@@ -48,16 +49,7 @@ int kernel_learn_add(const struct kernel_learn *learn,
 	if (message->nlmsg_len + record->length > LEARN_MAX)
 		return 1;
 	nest = mnl_attr_nest_start(message, PAXOS_A_RECORD);
-	mnl_attr_put_u8(message, PAXOS_A_RECORD_TYPE, PAXOS_NL_RECORD_ACCEPT);
-	mnl_attr_put_u64(message, PAXOS_A_RECORD_SLOT, record->slot);
-	mnl_attr_put_u64(message, PAXOS_A_RECORD_BALLOT, record->ballot);
-	mnl_attr_put_u8(message, PAXOS_A_RECORD_KIND, record->kind);
-	mnl_attr_put_u8(message, PAXOS_A_RECORD_ORIGIN, record->origin);
-	mnl_attr_put_u64(message, PAXOS_A_RECORD_INCARNATION,
-			 record->incarnation);
-	mnl_attr_put_u64(message, PAXOS_A_RECORD_SEQ, record->seq);
-	mnl_attr_put(message, PAXOS_A_RECORD_VALUE, record->length,
-		     record->value);
+	group_put_record(message, record, PAXOS_NL_RECORD_ACCEPT);
 	mnl_attr_nest_end(message, nest);
 	return 0;
 }
