@@ -122,6 +122,31 @@ SCENARIO(so_is_the_loss_of_the_first_of_two_recoveries)
 	overwrite_is_repaired(first, zeros, sizeof(zeros));
 }
 
+/* Then not even the chain of checksums connects the two. */
+SCENARIO(and_that_of_a_recovery_with_the_end_of_the_segment_before)
+{
+	static const char zeros[DISK_BLOCK];
+	struct inode *segment, *before;
+
+	found(1, "");
+	fill(1, 10, 100);
+	segment = recover_alone();
+	CHECK(segment == tree_find(&hosts[1], STATE "/0000000004.wal"));
+	before = tree_find(&hosts[1], STATE "/0000000003.wal");
+	join(2);
+	join(3);
+	check_fine();
+	power_off(1);
+	inode_write(segment, zeros, sizeof(zeros), DISK_BLOCK);
+	inode_sync(segment);
+	inode_truncate(before, DISK_BLOCK);
+	inode_sync(before);
+	node_switch_on(NODE(1));
+	UNTIL(logged(1, "is repaired: damaged places"));
+	check_fine();
+	check_logs();
+}
+
 /* Its file still lists the lost member, and a directory from 1.6 may record no machine. */
 SCENARIO(so_is_that_of_the_segment_that_added_all_later_members)
 {

@@ -383,8 +383,8 @@ static int find_recovery(struct scan *scan, uint64_t from, uint64_t to)
 }
 
 /*
- * If a recovery is lost together with its segment's header, nothing shows that the earlier
- * segments, which have another cluster, belong to this log. Then they count as lost.
+ * If a recovery is lost, there may be nothing left to show that the earlier segments, which
+ * have another cluster, belong to this log. Then they count as lost.
  */
 static int skip_strangers(struct scan *scan)
 {
@@ -397,12 +397,12 @@ static int skip_strangers(struct scan *scan)
 		if (!read_header(scan, sequence, &header))
 			continue;
 		gap = le64toh(scan->header.sequence) + 1;
-		if (scan->header.sequence && gap < sequence &&
+		if (scan->header.sequence &&
 		    memcmp(header.cluster, scan->header.cluster, PAXOS_CLUSTER_SIZE)) {
 			found = find_recovery(scan, gap, sequence);
 			if (found < 0)
 				return -1;
-			first = found ? first : gap;
+			first = found || (gap == sequence && first_record(scan)) ? first : gap;
 		}
 		ours = !memcmp(header.cluster, scan->wal.identity.cluster, PAXOS_CLUSTER_SIZE);
 		scan->header = header;
