@@ -6,6 +6,7 @@
  */
 
 #include <string.h>
+#include <sys/param.h>
 #include "machine/network.h"
 #include "machine/tree.h"
 #include "machine/watchdog.h"
@@ -194,6 +195,8 @@ static void account_update(struct node *node)
 	lapses = time_missed(account) >= TOLERATED;
 	if (!is_well(node))
 		account->unwell = world_now;
+	/* It "must first copy what it has missed". */
+	account->unwell = MAX(account->unwell, node->behind_at);
 	if (lapses || !in_touch || !is_well(node) || !runs(unit_main(node, DLM_UNIT)))
 		account->unsettled = world_now;
 	if (node->host->kernel && tree_find(node->host, "/sys/block/dm-0"))
@@ -227,6 +230,14 @@ void resets_note_election(void)
 {
 	if (all_well_at + 2 * LOOK > world_now)
 		troubled = world_now;
+}
+
+/* Its old lease lapses. While it was out of touch, it could not say that it was disarmed. */
+void resets_note_new_group(const struct host *host)
+{
+	struct account *account = &accounts[host->number - 1];
+
+	account->due |= account->armed && time_missed(account);
 }
 
 void resets_note_opening(const struct host *host)

@@ -184,6 +184,8 @@ static void volume_hear(struct node *node, const char *line)
 
 	if (strstr(line, " leads, ballot ") || strstr(line, "no leader is known"))
 		resets_note_election();
+	if (strstr(line, "group 1 added to the kernel"))
+		resets_note_new_group(node->host);
 	if (!armed || !strstr(armed, "close its volumes"))
 		return;
 	while (host > line && strncmp(host, "host ", 5))

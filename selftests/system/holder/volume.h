@@ -58,6 +58,7 @@ void resets_judge(void);
 /* If set, the manual says that now no host is reset or fenced, whatever happens: because of this. */
 extern const char *resets_forbidden;
 void resets_note_election(void);
+void resets_note_new_group(const struct host *host);
 /* @host begins to open the volume. */
 void resets_note_opening(const struct host *host);
 /* Has it, since it last did? */
