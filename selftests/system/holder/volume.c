@@ -27,7 +27,7 @@ static struct fencing remedy;
  * @confirm: the id of a member of which this host's command said: confirm that it is off
  */
 static struct duty {
-	char last_words[400], refusal[400];
+	char last_words[400], dlm_words[400], refusal[400];
 	uint64_t close;
 	bool closed;
 	unsigned int confirm;
@@ -48,12 +48,20 @@ static void unit_says(struct process *process, const char *line)
 	snprintf(duty->last_words, sizeof(duty->last_words), "%s", line);
 }
 
+static void dlm_says(struct process *process, const char *line)
+{
+	struct duty *duty = DUTY((struct node *)process->owner);
+
+	unit_says(process, line);
+	strcpy(duty->dlm_words, duty->last_words);
+}
+
 static void dlm_exits(struct node *node, int status)
 {
 	struct duty *duty = DUTY(node);
 
 	if (status == EXIT_REFUSES)
-		strcpy(duty->refusal, duty->last_words);
+		strcpy(duty->refusal, duty->dlm_words);
 }
 
 /* "An exit status other than 0 needs an administrator", and no fault here is a reason for one. */
@@ -77,7 +85,7 @@ static const struct unit_file units[] = {
 	{
 		.name = DLM_UNIT, .start = "paxos-dlm " DLM_CONFIG, .after = AGENT_UNIT,
 		.notify = true, .restart = SECOND, .stop_timeout = 10 * SECOND,
-		.heard = unit_says, .exited = dlm_exits,
+		.heard = dlm_says, .exited = dlm_exits,
 	}, {
 		.name = VOLUME_UNIT, .start = "paxosctl volume open --wait " VOLUME " " LUN_DEVICE,
 		.stop_post = "volume-stop", .after = DLM_UNIT " " AGENT_UNIT, .remain = true,
