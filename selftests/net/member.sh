@@ -162,6 +162,7 @@ a_dead_host_is_replaced_by_a_fresh_one() {
 # The member that it was has to go first.
 a_host_with_a_new_disk_keeps_its_address() {
 	local file=$PAXOS_RUN/6.conf
+	until_true is 1 up 3	# member 2 was started a moment ago
 	refused 1 'member 6 has that address' \
 		on 1 paxosctl member replace 6 7 10.77.0.6:7400
 	cluster kill 6
@@ -178,7 +179,7 @@ a_host_with_a_new_disk_keeps_its_address() {
 }
 
 the_leader_removes_itself() {
-	until_true is 1 up 3	# member 2 was started a moment ago
+	until_true is 1 up 3
 	on 1 paxosctl member remove 1
 	until_true is 1 wait member
 	until_true is 2 leader null
