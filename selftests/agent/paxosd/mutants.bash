@@ -61,7 +61,7 @@ mutant copy-keeps-the-generation net/generation a_copy_on_another_machine_does_n
 mutant found-name-is-not-synced test_state test_names_that_were_seen_survive \
 	storage/state.c 'fsync(state->directory) && errno != EINVAL' 'false'
 mutant found-parent-is-not-synced test_state test_existing_directories_are_synced \
-	storage/state.c '!whole_file_settle(path) ||' 'existed || !whole_file_settle(path) ||'
+	agent/base/whole_file.c '!whole_file_settle(path) ||' 'existed || !whole_file_settle(path) ||'
 mutant generation-outlives-its-log test_generation a_generation_does_not_outlive_its_log \
 	membership/admission/generation.c 'state_remove(&storage.state, "generation")' '0'
 mutant drop-is-not-synced test_generation a_generation_does_not_outlive_its_log \
