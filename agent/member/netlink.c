@@ -1,26 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <linux/genetlink.h>
+#include "base/wrong.h"
 #include "lib/module_missing.h"
 #include "member/netlink.h"
 
 #define SOCKET_BUFFER (4 << 20)
 
-__attribute__((format(printf, 3, 4)))
-static int wrong(struct netlink *netlink, int error, const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(netlink->error, sizeof(netlink->error), format, args);
-	va_end(args);
-	return error;
-}
+#define fault(netlink, code, ...) \
+	({ int code_ = (code); wrong((netlink)->error, sizeof((netlink)->error), __VA_ARGS__); code_; })
 
 int netlink_fd(const struct netlink *netlink)
 {
@@ -91,8 +83,7 @@ static int refusal(struct netlink *netlink, const struct nlmsghdr *message)
 	size_t offset = sizeof(*error);
 
 	if (mnl_nlmsg_get_payload_len(message) < sizeof(*error))
-		return wrong(netlink, -EPROTO,
-			     "the kernel's answer is too short");
+		return fault(netlink, -EPROTO, "the kernel's answer is too short");
 	if (!error->error)
 		return 0;
 	snprintf(netlink->error, sizeof(netlink->error), "%s",
@@ -116,8 +107,7 @@ int netlink_send(struct netlink *netlink)
 	if (mnl_socket_sendto(netlink->socket, message,
 			      message->nlmsg_len) >= 0)
 		return 0;
-	return wrong(netlink, -errno, "cannot ask the kernel: %s",
-		     strerror(errno));
+	return fault(netlink, -errno, "cannot ask the kernel: %s", strerror(errno));
 }
 
 /* The end of a dump: 0 if it is complete, or why it is not. */
@@ -127,7 +117,7 @@ static int ending(struct netlink *netlink, const struct nlmsghdr *message)
 
 	if (mnl_nlmsg_get_payload_len(message) >= sizeof(error))
 		memcpy(&error, mnl_nlmsg_get_payload(message), sizeof(error));
-	return error < 0 ? wrong(netlink, error, "%s", strerror(-error)) : 0;
+	return error < 0 ? fault(netlink, error, "%s", strerror(-error)) : 0;
 }
 
 /* Returns 1 if there is more to come. */
@@ -164,8 +154,7 @@ static int take(struct netlink *netlink, netlink_visit visit, void *context)
 	if (n < 0 && errno == EINTR)
 		return 1;
 	if (n < 0)
-		return wrong(netlink, -errno, "no answer from the kernel: %s",
-			     strerror(errno));
+		return fault(netlink, -errno, "no answer from the kernel: %s", strerror(errno));
 	for (; mnl_nlmsg_ok(message, length) && result == 1;
 	     message = mnl_nlmsg_next(message, &length))
 		result = take_message(netlink, message, visit, context);
@@ -271,7 +260,7 @@ int netlink_find_family(struct netlink *netlink, const char *name)
 		module_missing_here(name, netlink->error,
 				    sizeof(netlink->error));
 	if (!result && !netlink->family)
-		return wrong(netlink, -EPROTO,
+		return fault(netlink, -EPROTO,
 			     "the kernel did not return the id of the netlink family %s",
 			     name);
 	return result;
@@ -296,13 +285,11 @@ int netlink_open(struct netlink *netlink)
 	netlink->request = malloc(NETLINK_REQUEST_MAX);
 	netlink->answer = malloc(NETLINK_ANSWER_MAX);
 	if (!netlink->request || !netlink->answer)
-		return wrong(netlink, -ENOMEM, "out of memory");
+		return fault(netlink, -ENOMEM, "out of memory");
 	netlink->socket = mnl_socket_open2(NETLINK_GENERIC, SOCK_CLOEXEC);
 	if (!netlink->socket ||
 	    mnl_socket_bind(netlink->socket, 0, MNL_SOCKET_AUTOPID))
-		return wrong(netlink, -errno,
-			     "cannot open a netlink socket: %s",
-			     strerror(errno));
+		return fault(netlink, -errno, "cannot open a netlink socket: %s", strerror(errno));
 	/* Old kernels have neither option, and explain less. */
 	mnl_socket_setsockopt(netlink->socket, NETLINK_EXT_ACK, &one,
 			      sizeof(one));
