@@ -382,9 +382,24 @@ static int find_recovery(struct scan *scan, uint64_t from, uint64_t to)
 	return 0;
 }
 
+/* Does the segment of scan->header still have the batch that @next continues? 1, 0 or -1. */
+static int is_chained(struct scan *scan, const struct wal_segment *next)
+{
+	const struct wal_batch *batch;
+
+	scan->segment.sequence = le64toh(scan->header.sequence);
+	scan->segment.seed = wal_salt_seed(scan->header.salt);
+	if (load(scan, 0))
+		return -1;
+	for (uint64_t at = WAL_BLOCK; at < scan->segment.size; at += WAL_BLOCK)
+		if ((batch = batch_at(scan, at)) && batch->crc == next->previous_crc)
+			return 1;
+	return scan->header.crc == next->previous_crc;
+}
+
 /*
- * If a recovery is lost, there may be nothing left to show that the earlier segments, which
- * have another cluster, belong to this log. Then they count as lost.
+ * If a recovery is lost together with its header or the end of the segment before, nothing
+ * shows that the earlier ones, which have another cluster, are this log's. Then they count as lost.
  */
 static int skip_strangers(struct scan *scan)
 {
@@ -397,12 +412,13 @@ static int skip_strangers(struct scan *scan)
 		if (!read_header(scan, sequence, &header))
 			continue;
 		gap = le64toh(scan->header.sequence) + 1;
-		if (scan->header.sequence &&
-		    memcmp(header.cluster, scan->header.cluster, PAXOS_CLUSTER_SIZE)) {
+		if (scan->header.sequence && memcmp(header.cluster, scan->header.cluster, PAXOS_CLUSTER_SIZE)) {
 			found = find_recovery(scan, gap, sequence);
+			if (!found && gap == sequence)
+				found = first_record(scan) ? 1 : is_chained(scan, &header);
 			if (found < 0)
 				return -1;
-			first = found || (gap == sequence && first_record(scan)) ? first : gap;
+			first = found ? first : gap;
 		}
 		ours = !memcmp(header.cluster, scan->wal.identity.cluster, PAXOS_CLUSTER_SIZE);
 		scan->header = header;
