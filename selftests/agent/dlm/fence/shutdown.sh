@@ -17,11 +17,23 @@ shut_down() {
 	kill "$(<"$PAXOS_RUN/$1.pid")"
 	echo "$1" >>"$work/gone"
 }
+# life_of I OBSERVER: the incarnation of member I that this host knows.
+life_of() {
+	[[ $(quietly_on "$2" paxosctl -j member list) =~ \"member\":$1,[^}]*\"incarnation\":([0-9]+) ]] &&
+		echo "${BASH_REMATCH[1]}"
+}
+# Until then, the marker of its last life holds for that host.
+is_known_to() {
+	local life
+	life=$(life_of "$1" "$1") && [ "$life" = "$(life_of "$1" "$2")" ]
+}
 restart_hosts() {
 	cluster kill "$@"
 	cluster start "$@"
-	until_true is_spare 2
+	until_true is_known_to 3 2
+	until_true is_known_to 2 3
 	until_true is_spare 3
+	until_true is_spare 2
 }
 
 a_group_without_a_store_does_not_get_one() {
