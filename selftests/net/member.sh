@@ -159,16 +159,20 @@ a_dead_host_is_replaced_by_a_fresh_one() {
 		on 1 paxosctl member replace 33 6 10.77.0.6:7400
 }
 
+# A count would not do: member 2 was restarted a moment ago, and may be the one that is missing.
+only_6_is_down() {
+	[[ $(quietly_on 1 paxosctl -j member list) =~ \"member\":6,[^}]*\"up\":false ]] && is 1 up 2
+}
+
 # The member that it was has to go first.
 a_host_with_a_new_disk_keeps_its_address() {
 	local file=$PAXOS_RUN/6.conf
-	until_true is 1 up 3	# member 2 was started a moment ago
 	refused 1 'member 6 has that address' \
 		on 1 paxosctl member replace 6 7 10.77.0.6:7400
 	cluster kill 6
 	rm -r "$PAXOS_RUN/state-6"
 	sed -i 's/^Self = 6$/Self = 7/; s/^Id = 6$/Id = 7/' "$file"
-	until_true is 1 up 2
+	until_true only_6_is_down
 	cluster start 6 &
 	on 1 paxosctl member replace 6 7 10.77.0.6:7400
 	wait $!
