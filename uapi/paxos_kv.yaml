@@ -468,6 +468,28 @@ attribute-sets:
         name: unfed
         type: u8
         doc: 1 means that the watchdog's driver refused the last feed.
+      -
+        name: newest
+        type: u64
+        doc: Only the key that was created last before this revision; 0 means at any time.
+      -
+        name: queue
+        type: u8
+        doc: 1 means to count the items of a queue, and to find the place of the oldest.
+        checks:
+          max: 1
+      -
+        name: claimed
+        type: u64
+        doc: How many items of a queue are claimed.
+      -
+        name: delayed
+        type: u64
+        doc: How many items of a queue are delayed.
+      -
+        name: dead
+        type: u64
+        doc: How many dead letters a queue has.
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -772,12 +794,17 @@ operations:
             - long
             - oldest
             - unless
+            - newest
+            - queue
         reply:
           attributes:
             - revision
             - count
             - more
             - pair
+            - claimed
+            - delayed
+            - dead
       dump:
         request:
           attributes:

@@ -456,6 +456,11 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_USAGE] = { "usage", NEST, .nest = &usage_set },
 	[PAXOS_KV_A_WORKER] = { "worker", 1, .max = 1 },
 	[PAXOS_KV_A_UNFED] = { "unfed", 1 },
+	[PAXOS_KV_A_NEWEST] = { "newest", 8 },
+	[PAXOS_KV_A_QUEUE] = { "queue", 1, .max = 1 },
+	[PAXOS_KV_A_CLAIMED] = { "claimed", 8 },
+	[PAXOS_KV_A_DELAYED] = { "delayed", 8 },
+	[PAXOS_KV_A_DEAD] = { "dead", 8 },
 };
 static const struct attribute_set paxos_kv_set = {
 	9, PAXOS_KV_A_MAX, paxos_kv_attributes
@@ -522,6 +527,8 @@ static const struct command paxos_kv_commands[] = {
 		PAXOS_KV_A_LONG,
 		PAXOS_KV_A_OLDEST,
 		PAXOS_KV_A_UNLESS,
+		PAXOS_KV_A_NEWEST,
+		PAXOS_KV_A_QUEUE,
 		PAXOS_KV_A_GROUP,
 		PAXOS_KV_A_KEY,
 		PAXOS_KV_A_EXACT,

@@ -198,6 +198,7 @@ static uint64_t kv_number(struct fuzz *fuzz, unsigned int type)
 	case PAXOS_KV_A_RESERVE:
 	case PAXOS_KV_A_LARGE:
 	case PAXOS_KV_A_OLDEST:
+	case PAXOS_KV_A_QUEUE:
 	case PAXOS_KV_A_LONG:
 	case PAXOS_KV_A_BULK:
 	case PAXOS_KV_A_INITIAL:
@@ -412,6 +413,9 @@ static bool fits(struct fuzz *fuzz, const struct attribute_set *set,
 		case PAXOS_KV_A_OLDEST:
 		case PAXOS_KV_A_UNLESS:
 			return one_in(fuzz, 6);
+		case PAXOS_KV_A_NEWEST:
+		case PAXOS_KV_A_QUEUE:
+			return one_in(fuzz, 12);
 		case PAXOS_KV_A_TIMEOUT:	/* what a dump refuses */
 			return cmd != PAXOS_KV_CMD_GET || one_in(fuzz, 2);
 		case PAXOS_KV_A_LEASE:

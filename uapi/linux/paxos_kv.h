@@ -201,7 +201,14 @@
  *		first, or the first in order if several were. TOTAL still counts
  *		all of them. Not with EXACT;
  *	PAXOS_KV_A_UNLESS: binary, with OLDEST and a prefix: pass over a key if
- *		another exists that has this in place of the prefix
+ *		another exists that has this in place of the prefix;
+ *	PAXOS_KV_A_NEWEST: u64, like OLDEST, and not with it: only the key that was
+ *		created last before this revision (0: at any time);
+ *	PAXOS_KV_A_QUEUE: u8, 1, for the prefix queue/NAME/, without OLDEST, NEWEST,
+ *		END, AFTER, SHOW and TOTAL: the pair is the place of the oldest item.
+ *		COUNT is the number of items, PAXOS_KV_A_CLAIMED: u64 and
+ *		PAXOS_KV_A_DELAYED: u64 are among them, and the dead letters,
+ *		PAXOS_KV_A_DEAD: u64, are not. The modules of 1.6 lack NEWEST and QUEUE
  *
  *	PAXOS_KV_A_PAIR_KEY: binary, PAXOS_KV_A_PAIR_VALUE: binary,
  *	PAXOS_KV_A_PAIR_CREATE: u64, PAXOS_KV_A_PAIR_MOD: u64, the revisions in
@@ -576,6 +583,11 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_USAGE,
 	PAXOS_KV_A_WORKER,
 	PAXOS_KV_A_UNFED,
+	PAXOS_KV_A_NEWEST,
+	PAXOS_KV_A_QUEUE,
+	PAXOS_KV_A_CLAIMED,
+	PAXOS_KV_A_DELAYED,
+	PAXOS_KV_A_DEAD,
 	__PAXOS_KV_A_MAX
 };
 

@@ -15,6 +15,8 @@
  * @bytes: what they add to &kv_store.live
  * @count: how many of them exist
  * @len: of @name
+ * @stray: see kv_queue_stray()
+ * @strays: a key in its subtree is one, whether it exists or not
  * @name: the key
  */
 struct kv_key {
@@ -26,6 +28,8 @@ struct kv_key {
 	u64 bytes;
 	u32 count;
 	u16 len;
+	u8 stray:1;
+	u8 strays:1;
 	u8 name[];
 };
 
@@ -264,6 +268,7 @@ struct kv_walk {
 /* walk.c */
 bool kv_walk_absent(struct kv_walk *walk, const struct kv_key *top);
 struct kv_key *kv_walk_first(struct kv_walk *walk);
+int kv_walk_best(const struct kv_walk *walk, int err, struct kv_pair *pair);
 struct kv_key *kv_walk_next(struct kv_walk *walk, const struct kv_key *key);
 
 /* read.c */

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <linux/errno.h>
 #include <linux/minmax.h>
 #include "internal.h"
 
 /*
- * The key of a range that was created first, which is the head of a queue.
+ * The key of a range that was created first, which is the head of a queue; or last
+ * before a revision, which is the one ahead of a lock's waiter.
  *
- * The search goes down the tree, into the subtree with the older key first, and
- * leaves out those that have no key older than the best so far. It cannot rest,
+ * The search goes down the tree, into the more promising subtree first, and
+ * leaves out those that have no better key than the best so far. It cannot rest,
  * so if it takes too long, a walk over the keys in order takes its place.
  */
 #define SEARCH_SLICES	4
@@ -51,11 +51,17 @@ static bool has_sibling(const struct search *search, const struct kv_key *key)
 	return node && kv_key_at(node_key(node), search->walk.revision);
 }
 
-static bool is_older(const struct kv_version *version,
-		     const struct kv_version *than)
+static bool is_better(const struct search *search, const struct kv_version *version)
 {
+	const struct kv_version *than = search->walk.best;
+	const u64 before = search->choice->before;
+
+	if (before && version->create >= before)
+		return false;
+	if (!than)
+		return true;
 	if (version->create != than->create)
-		return version->create < than->create;
+		return before ? version->create > than->create : version->create < than->create;
 	return kv_order_bytes(version->key->name, version->key->len,
 			      than->key->name, than->key->len) < 0;
 }
@@ -66,23 +72,33 @@ static void search_key(struct search *search, const struct kv_key *key)
 	const struct kv_choice *choice = search->choice;
 	struct kv_pair pair;
 
-	if (!version || (search->walk.best && !is_older(version, search->walk.best)) ||
-	    (choice->unless && has_sibling(search, key)))
+	if (!version || !is_better(search, version) || (choice->unless && has_sibling(search, key)))
 		return;
 	kv_version_pair(version, &pair);
 	if (!choice->fits || choice->fits(choice->context, &pair))
 		search->walk.best = version;
 }
 
+/* The keys at and below @top were created between its @first and its @changed. */
 static bool search_passes(struct kv_walk *walk, const struct kv_key *top)
 {
-	return top->changed <= walk->revision &&
-	       (!top->count || (walk->best && top->first > walk->best->create));
+	const struct search *search = list_entry(walk, struct search, walk);
+	const u64 before = search->choice->before;
+
+	if (top->changed > walk->revision)
+		return false;
+	if (!top->count || (before && top->first >= before))
+		return true;
+	return walk->best && (before ? top->changed < walk->best->create :
+				       top->first > walk->best->create);
 }
 
-static u64 first_of(const struct kv_node *node)
+/* The lower, the more promising. */
+static u64 rank_of(const struct search *search, const struct kv_node *node)
 {
-	return node ? node_key(node)->first : ~0ULL;
+	if (!node)
+		return ~0ULL;
+	return search->choice->before ? ~node_key(node)->changed : node_key(node)->first;
 }
 
 /* Search the keys from @from on. False: it was given up. */
@@ -108,7 +124,7 @@ static bool search_down(struct search *search, const struct kv_key *from)
 			stack[n++] = node->child[0];
 		} else {
 			search_key(search, key);
-			side = first_of(node->child[1]) < first_of(node->child[0]);
+			side = rank_of(search, node->child[1]) < rank_of(search, node->child[0]);
 			stack[n++] = node->child[!side];
 			stack[n++] = node->child[side];
 		}
@@ -123,7 +139,9 @@ static bool search_down(struct search *search, const struct kv_key *from)
  * @choice: which of them to consider
  * @pair: filled in. Of keys that were created together, it is the first in order
  *
- * The cost grows with the number of older keys that @choice rejects.
+ * The cost grows with the number of better keys that @choice rejects. With "before",
+ * unless later keys have later names, as in locks, it also grows with the keys on the
+ * shorter side of that revision.
  *
  * Return: 0; -ENOENT: there is none; or as kv_get_range().
  */
@@ -141,10 +159,5 @@ int kv_get_oldest(struct kv_store *store, struct kv_range *range,
 	if (key && !search_down(&search, key))
 		for (; key; key = kv_walk_next(&search.walk, key))
 			search_key(&search, key);
-	if (search.walk.err)
-		return search.walk.err;
-	if (!search.walk.best)
-		return err ?: -ENOENT;
-	kv_version_pair(search.walk.best, pair);
-	return 0;
+	return kv_walk_best(&search.walk, err, pair);
 }

@@ -17,16 +17,6 @@
 #define DISCARDS_MAX	64		/* places that one claim takes out of the way */
 #define SLACK_MAX	(256 << 10)	/* above the limit, so that a full store can be drained */
 
-static const char *const parts[KV_PARTS] = {
-	PAXOS_KEYS_ORDER "/", PAXOS_KEYS_ITEM "/", PAXOS_KEYS_CLAIM "/", PAXOS_KEYS_DELAY "/",
-	PAXOS_KEYS_DEAD "/",
-};
-
-static bool name_fine(const void *name, size_t len)
-{
-	return len <= KV_NAME_MAX && __paxos_keys_match("N", name, len);
-}
-
 /* Write the prefixes of a queue's keys. False: @name is not valid. */
 bool kv_queue_init(struct kv_queue *queue, const void *name, size_t len)
 {
@@ -34,17 +24,18 @@ bool kv_queue_init(struct kv_queue *queue, const void *name, size_t len)
 	enum kv_part part;
 	u8 *key;
 
-	if (!name_fine(name, len))
+	if (!kv_name_fine(name, len))
 		return false;
 	queue->space = head + len + 1;
 	queue->id_len = 0;
 	for (part = 0; part < KV_PARTS; part++) {
 		key = queue->keys[part];
-		queue->prefix[part] = queue->space + strlen(parts[part]);
+		queue->prefix[part] = queue->space + strlen(kv_queue_parts[part]);
 		memcpy(key, PAXOS_KEYS_QUEUE, head);
 		memcpy(key + head, name, len);
 		key[head + len] = '/';
-		memcpy(key + queue->space, parts[part], queue->prefix[part] - queue->space);
+		memcpy(key + queue->space, kv_queue_parts[part],
+		       queue->prefix[part] - queue->space);
 	}
 	return true;
 }
@@ -54,7 +45,7 @@ bool kv_queue_name(struct kv_queue *queue, const void *id, size_t len)
 {
 	enum kv_part part;
 
-	if (!name_fine(id, len))
+	if (!kv_name_fine(id, len))
 		return false;
 	queue->id_len = len;
 	for (part = 0; part < KV_PARTS; part++)
@@ -76,7 +67,7 @@ static bool place_fits(void *context, const struct kv_pair *place)
 {
 	const u16 *prefix = context;
 
-	return name_fine(place->key + *prefix, place->key_len - *prefix);
+	return kv_name_fine(place->key + *prefix, place->key_len - *prefix);
 }
 
 /**
@@ -125,11 +116,11 @@ bool kv_queue_offers(const struct kv_store *store, const struct kv_pair *event)
 
 	static_assert(sizeof(PAXOS_KEYS_ORDER) == sizeof(PAXOS_KEYS_CLAIM), "");
 	if (!space || event->key_len > sizeof(key) ||
-	    !__paxos_keys_after(parts[event->version ? KV_PART_ORDER : KV_PART_CLAIM],
-				(const char *)event->key + space, event->key_len - space))
+	    kv_queue_part(event->key, event->key_len, space) !=
+	    (event->version ? KV_PART_ORDER : KV_PART_CLAIM))
 		return false;
 	memcpy(key, event->key, event->key_len);
-	memcpy(key + space, parts[event->version ? KV_PART_CLAIM : KV_PART_ORDER],
+	memcpy(key + space, kv_queue_parts[event->version ? KV_PART_CLAIM : KV_PART_ORDER],
 	       strlen(PAXOS_KEYS_ORDER));
 	other = kv_key_current(kv_key_find(store, key, event->key_len));
 	return event->version ? !other : other && other->revision < event->mod;

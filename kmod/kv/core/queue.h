@@ -2,6 +2,7 @@
 #ifndef _PAXOS_KV_QUEUE_H
 #define _PAXOS_KV_QUEUE_H
 
+#include <linux/string.h>
 #include <linux/types.h>
 #include "../../../uapi/linux/paxos_keys.h"
 
@@ -45,6 +46,37 @@ static inline u16 kv_queue_space(const u8 *key, u16 len)
 	while (name && at < len && key[at] && key[at] != '/')
 		at++;
 	return at > name && at - name <= KV_NAME_MAX && at < len && key[at] ? at + 1 : 0;
+}
+
+static const char *const kv_queue_parts[KV_PARTS] = {
+	PAXOS_KEYS_ORDER "/", PAXOS_KEYS_ITEM "/", PAXOS_KEYS_CLAIM "/", PAXOS_KEYS_DELAY "/",
+	PAXOS_KEYS_DEAD "/",
+};
+
+/* What follows the @space bytes of queue/NAME/ in @key. KV_PARTS: none of the parts. */
+static inline enum kv_part kv_queue_part(const u8 *key, u16 len, u16 space)
+{
+	enum kv_part part = 0;
+
+	while (part < KV_PARTS &&
+	       !__paxos_keys_after(kv_queue_parts[part], (const char *)key + space, len - space))
+		part++;
+	return part;
+}
+
+static inline bool kv_name_fine(const void *name, size_t len)
+{
+	return len <= KV_NAME_MAX && __paxos_keys_match("N", name, len);
+}
+
+/* Is it a user's key among those of a queue, such as queue/NAME/order/a/b? */
+static inline bool kv_queue_stray(const u8 *key, u16 len)
+{
+	const u16 space = kv_queue_space(key, len);
+	const enum kv_part part = space ? kv_queue_part(key, len, space) : KV_PARTS;
+	const u16 id = part < KV_PARTS ? space + strlen(kv_queue_parts[part]) : 0;
+
+	return id && !kv_name_fine(key + id, len - id);
 }
 
 bool kv_queue_init(struct kv_queue *queue, const void *name, size_t len);

@@ -191,6 +191,7 @@ static void key_sum(struct kv_node *node)
 	key->first = version ? version->create : ~0ULL;
 	key->count = !!version;
 	key->bytes = key_live(key);
+	key->strays = key->stray;
 	for (side = 0; side < 2; side++) {
 		if (!node->child[side])
 			continue;
@@ -199,6 +200,7 @@ static void key_sum(struct kv_node *node)
 		key->first = min(key->first, child->first);
 		key->count += child->count;
 		key->bytes += child->bytes;
+		key->strays |= child->strays;
 	}
 }
 
@@ -281,7 +283,10 @@ static struct kv_key *key_add(struct kv_store *store, const void *name, u16 len)
 	key->newest = NULL;
 	key->len = len;
 	memcpy(key->name, name, len);
+	key->stray = kv_queue_stray(name, len);
 	kv_tree_insert(&store->keys, &key->node, key_order, &place, key_sum);
+	if (key->stray)
+		kv_tree_update(&key->node, key_sum);
 	return key;
 }
 

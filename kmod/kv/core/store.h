@@ -389,17 +389,32 @@ int kv_count(struct kv_store *store, struct kv_range *range);
  * @unless_len: of @unless
  * @fits: NULL; or only keys for which it returns true
  * @context: for @fits
+ * @before: 0; or find the newest key that was created before this revision instead
  */
 struct kv_choice {
 	const void *unless;
 	u16 unless_len;
 	bool (*fits)(void *context, const struct kv_pair *pair);
 	void *context;
+	u64 before;
 };
 
 /* oldest.c */
 int kv_get_oldest(struct kv_store *store, struct kv_range *range,
 		  const struct kv_choice *choice, struct kv_pair *pair);
+
+/* As in struct paxos_queue_state. */
+struct kv_census {
+	u64 items;
+	u64 claimed;
+	u64 delayed;
+	u64 dead;
+};
+
+/* census.c */
+bool kv_range_is_queue(const struct kv_range *range);
+int kv_queue_census(struct kv_store *store, struct kv_range *range, struct kv_census *census,
+		    struct kv_pair *oldest);
 
 /* Where a watch is: the next event that it has not looked at. */
 struct kv_position {

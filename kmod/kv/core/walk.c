@@ -69,6 +69,15 @@ void kv_reads_abort(struct kv_store *store, u64 revision)
 	}
 }
 
+/* What a walk that began with @err has found. -ENOENT: nothing. */
+int kv_walk_best(const struct kv_walk *walk, int err, struct kv_pair *pair)
+{
+	if (walk->err || !walk->best)
+		return walk->err ?: err ?: -ENOENT;
+	kv_version_pair(walk->best, pair);
+	return 0;
+}
+
 /* The next key after @key, or NULL: see @walk->err. The store may rest. */
 struct kv_key *kv_walk_next(struct kv_walk *walk, const struct kv_key *key)
 {

@@ -24,6 +24,7 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 	struct nlattr *end = attrs[PAXOS_KV_A_END];
 	struct nlattr *after = attrs[PAXOS_KV_A_AFTER];
 	struct nlattr *unless = attrs[PAXOS_KV_A_UNLESS];
+	struct nlattr *newest = attrs[PAXOS_KV_A_NEWEST];
 	struct kv_range *range = &get->range;
 
 	*get = (struct kv_get){ .range.prefix = "" };
@@ -57,6 +58,17 @@ int kv_get_parse(struct nlattr **attrs, struct netlink_ext_ack *extack,
 	if ((get->oldest && get->exact) || (unless && (!get->oldest || end)))
 		return PAXOS_REFUSE(extack, -EINVAL,
 				    "'oldest' needs several keys, and 'unless' needs it and a prefix");
+	if (newest && (get->oldest || get->exact))
+		return PAXOS_REFUSE(extack, -EINVAL,
+				    "'newest' needs several keys, and excludes 'oldest'");
+	if (newest) {
+		get->oldest = true;
+		get->choice.before = nla_get_u64(newest) ?: U64_MAX;
+	}
+	get->queue = kv_nl_flag(attrs[PAXOS_KV_A_QUEUE]);
+	if (get->queue && (!kv_range_is_queue(range) || get->exact || get->oldest || get->show ||
+			   get->total))
+		return PAXOS_REFUSE(extack, -EINVAL, "'queue' needs the prefix queue/NAME/ alone");
 	if (get->exact && after)
 		return PAXOS_REFUSE(extack, -EINVAL, "'after' cannot be given with an exact key");
 	if (get->exact && end)
@@ -143,6 +155,8 @@ int kv_get_find(struct kv_store *store, struct kv_get *get, kv_found found,
 
 	if (get->oldest) {
 		err = kv_get_oldest(store, range, &get->choice, &pair);
+	} else if (get->queue) {
+		err = kv_queue_census(store, range, &get->census, &pair);
 	} else if (get->exact) {
 		range->at = range->revision ?: store->applied;
 		range->count = 0;
@@ -187,12 +201,17 @@ static int answer_fill(struct kv_store *store, struct kv_get *get,
 	err = kv_put_u64(skb, PAXOS_KV_A_REVISION, get->range.at);
 	if (!err && total)
 		err = kv_put_u64(skb, PAXOS_KV_A_COUNT, *total);
+	if (!err && get->queue)
+		err = kv_put_u64(skb, PAXOS_KV_A_COUNT, get->census.items) ?:
+		      kv_put_u64(skb, PAXOS_KV_A_CLAIMED, get->census.claimed) ?:
+		      kv_put_u64(skb, PAXOS_KV_A_DELAYED, get->census.delayed) ?:
+		      kv_put_u64(skb, PAXOS_KV_A_DEAD, get->census.dead);
 	if (!err && more)
 		err = nla_put_u8(skb, PAXOS_KV_A_MORE, 1);
 	if (err || !pairs->size)
 		return err;
 	pairs->size = 0;
-	/* looking up one key never rests, so its pair is still valid */
+	/* nothing has rested since this one was found, so it is still valid */
 	if (pairs->only)
 		return kv_pairs_found(pairs, pairs->only) ? 0 : -EMSGSIZE;
 	return kv_get_find(store, get, kv_pairs_found, pairs);
@@ -213,7 +232,7 @@ int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 {
 	struct kv_pair only;
 	struct kv_pairs pairs = {
-		.only = get->exact ? &only : NULL,
+		.only = get->exact || get->queue ? &only : NULL,
 		.keys = get->show == PAXOS_KV_SHOW_KEYS,
 		.large = get->large,
 		.long_keys = get->long_keys,
@@ -239,7 +258,7 @@ int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
 		err = kv_answer_new(&answer, replica->net, portid, seq,
 				    PAXOS_KV_CMD_GET,
 				    pairs.size + nla_total_size(1) +
-				    2 * nla_total_size_64bit(8));
+				    (get->queue ? 5 : 2) * nla_total_size_64bit(8));
 	if (err)
 		return err;
 	pairs.skb = answer.skb;

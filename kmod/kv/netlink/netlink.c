@@ -95,6 +95,8 @@ static const struct nla_policy get_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_LONG] = POLICY_FLAG,
 	[PAXOS_KV_A_OLDEST] = POLICY_FLAG,
 	[PAXOS_KV_A_UNLESS] = POLICY_KEY,
+	[PAXOS_KV_A_NEWEST] = { .type = NLA_U64 },
+	[PAXOS_KV_A_QUEUE] = POLICY_FLAG,
 };
 
 static const struct nla_policy value_policy[PAXOS_KV_A_MAX + 1] = {

@@ -17,9 +17,11 @@ struct kv_aside {
  * struct kv_get - which keys a command names, and what it wants of them
  * @range: the keys; with @exact, its prefix is the key
  * @choice: for @oldest
+ * @census: what kv_get_find() has counted for @queue
  * @pass: of a netlink command, from kv_pass_read()
  * @exact: one key
- * @oldest: only the key that was created first
+ * @oldest: only the key that kv_get_oldest() finds
+ * @queue: the census of a queue
  * @large: as in struct kv_answer
  * @long_keys: as in struct kv_answer
  * @total: say how many there are, too
@@ -28,9 +30,11 @@ struct kv_aside {
 struct kv_get {
 	struct kv_range range;
 	struct kv_choice choice;
+	struct kv_census census;
 	struct kv_pass *pass;
 	bool exact;
 	bool oldest;
+	bool queue;
 	bool large;
 	bool long_keys;
 	bool total;

@@ -124,9 +124,9 @@ static int dump_parse(struct get_dump *dump, struct netlink_callback *cb)
 
 	if (attrs[PAXOS_KV_A_TIMEOUT] || attrs[PAXOS_KV_A_END] ||
 	    attrs[PAXOS_KV_A_SHOW] || attrs[PAXOS_KV_A_TOTAL] ||
-	    attrs[PAXOS_KV_A_OLDEST])
+	    attrs[PAXOS_KV_A_OLDEST] || attrs[PAXOS_KV_A_NEWEST] || attrs[PAXOS_KV_A_QUEUE])
 		return PAXOS_REFUSE(cb->extack, -EINVAL,
-				    "a dump takes no timeout, end, show, total or oldest");
+				    "a dump takes no timeout, end, show, total, oldest, newest or queue");
 	return kv_get_parse(attrs, cb->extack, &dump->get);
 }
 

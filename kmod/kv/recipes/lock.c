@@ -66,39 +66,44 @@ static int lock_put_key(struct paxos_lock *lock, const void *value,
 /**
  * struct queue - who is ahead of a lock
  * @lock: the one that waits
- * @here: its own key still exists
  * @revision: of the store
- * @ahead: create revision of the last key that must go first; 0: there is none
- * @key_len: of @key
- * @key: the key with create revision @ahead
+ * @key_len: of @key; 0: there is none
+ * @key: the last key that must go first
  */
 struct queue {
 	struct paxos_lock *lock;
-	bool here;
 	u64 revision;
-	u64 ahead;
 	u16 key_len;
 	u8 key[KV_KEY_MAX];
 };
 
-static bool take_place(void *context, const struct kv_pair *pair)
+static bool is_candidate(void *context, const struct kv_pair *pair)
 {
-	struct queue *queue = context;
-	const struct paxos_lock *lock = queue->lock;
+	return pair->key_len <= KV_KEY_MAX &&
+	       paxos_keys_owner(pair->key, pair->key_len, pair->lease);
+}
 
-	if (pair->key_len > sizeof(queue->key) ||
-	    !paxos_keys_owner(pair->key, pair->key_len, pair->lease))
-		return true;
-	if (pair->create == lock->token) {
-		queue->here = true;
-	} else if (pair->create > queue->ahead &&
-		   paxos_keys_ahead(lock->token, lock->shared, pair->create,
-				    pair->key[lock->prefix_len])) {
-		queue->ahead = pair->create;
-		queue->key_len = pair->key_len;
-		memcpy(queue->key, pair->key, pair->key_len);
-	}
-	return true;
+static int ahead_find(struct kv_store *store, struct queue *queue)
+{
+	const struct paxos_lock *lock = queue->lock;
+	const struct kv_choice choice = { .fits = is_candidate, .before = lock->token };
+	struct kv_range range = { .prefix = queue->key, .prefix_len = lock->prefix_len };
+	struct kv_pair pair;
+	int err;
+
+	memcpy(queue->key, lock->key, lock->prefix_len);
+	if (lock->shared)
+		queue->key[range.prefix_len++] = PAXOS_KEYS_ALONE;
+	err = kv_get_oldest(store, &range, &choice, &pair);
+	queue->revision = range.at;
+	queue->key_len = err ? 0 : pair.key_len;
+	if (!err)
+		memcpy(queue->key, pair.key, pair.key_len);
+	else if (err != -ENOENT)
+		return err;
+	if (kv_get(store, lock->key, lock->key_len, 0, &pair) || pair.create != lock->token)
+		return -EKEYEXPIRED;
+	return 0;
 }
 
 /*
@@ -107,21 +112,11 @@ static bool take_place(void *context, const struct kv_pair *pair)
  */
 static int ahead_look(struct queue *queue)
 {
-	struct paxos_lock *lock = queue->lock;
-	struct kv_replica *replica = lock->kv->replica;
-	struct kv_range range = {
-		.prefix = lock->key,
-		.prefix_len = lock->prefix_len,
-	};
+	struct kv_replica *replica = queue->lock->kv->replica;
 	int err;
 
-	queue->here = false;
-	queue->ahead = 0;
 	mutex_lock(&replica->mutex);
-	err = kv_user_error(replica);
-	if (!err)
-		err = kv_get_range(replica->store, &range, take_place, queue);
-	queue->revision = range.at;
+	err = kv_user_error(replica) ?: ahead_find(replica->store, queue);
 	mutex_unlock(&replica->mutex);
 	return err;
 }
@@ -193,9 +188,9 @@ static int await_all(struct paxos_lock *lock, u64 give_up)
 		do
 			err = ahead_look(queue);
 		while (err == -EAGAIN && !fatal_signal_pending(current));
-		if (!err && (!queue->here || !kv_keeper_safe(&lock->keeper)))
+		if (!err && !kv_keeper_safe(&lock->keeper))
 			err = -EKEYEXPIRED;
-		if (err || !queue->ahead)
+		if (err || !queue->key_len)
 			break;
 		err = await_one(queue, give_up);
 	} while (!err);
@@ -329,11 +324,6 @@ int paxos_elect(struct paxos_kv *kv, struct paxos_lock *lock, const char *name,
 	return err ?: lock_obtain(lock, value, value_len, timeout_ms);
 }
 EXPORT_SYMBOL_GPL(paxos_elect);
-
-static bool is_candidate(void *context, const struct kv_pair *pair)
-{
-	return paxos_keys_owner(pair->key, pair->key_len, pair->lease);
-}
 
 /**
  * paxos_elected() - who is elected

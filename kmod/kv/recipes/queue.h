@@ -11,8 +11,8 @@
 #include "kv/recipes/recipes.h"
 
 struct kv_queue *kv_queue_new(const char *name, size_t name_len, const char *id, size_t id_len);
-int kv_queue_each(struct kv_replica *replica, const struct kv_queue *queue, enum kv_part part,
-		  u64 *revision, kv_found found, void *context);
+int kv_queue_read(struct kv_replica *replica, struct kv_range *range, kv_found found,
+		  void *context);
 
 static inline struct paxos_kv_item kv_queue_do(u8 operation, const struct kv_queue *queue,
 					       enum kv_part part, u64 number)

@@ -3,8 +3,8 @@
 
 /* linux/paxos_queue.h: which queues there are, and what they hold. */
 
-static int queue_read(struct kv_replica *replica, struct kv_range *range, kv_found found,
-		      void *context)
+int kv_queue_read(struct kv_replica *replica, struct kv_range *range, kv_found found,
+		  void *context)
 {
 	int err;
 
@@ -14,61 +14,26 @@ static int queue_read(struct kv_replica *replica, struct kv_range *range, kv_fou
 	return err;
 }
 
-/* Call @found for the keys of @part, as of *@revision. If that is 0, it becomes the latest. */
-int kv_queue_each(struct kv_replica *replica, const struct kv_queue *queue, enum kv_part part,
-		  u64 *revision, kv_found found, void *context)
+static int queue_stat(struct kv_store *store, const struct kv_queue *queue,
+		      struct paxos_queue_state *state)
 {
-	struct kv_range range = {
-		.prefix = queue->keys[part],
-		.prefix_len = queue->prefix[part],
-		.revision = *revision,
-	};
-	int err = queue_read(replica, &range, found, context);
+	struct kv_range range = { .prefix = queue->keys[0], .prefix_len = queue->space };
+	struct kv_census census;
+	struct kv_pair place;
+	int err = kv_queue_census(store, &range, &census, &place);
+	u16 id;
 
-	*revision = range.at;
-	return err == -ESTALE ? -EAGAIN : err;
-}
-
-/* @position: of the oldest item so far */
-struct census {
-	struct kv_replica *replica;
-	struct kv_queue *queue;
-	struct paxos_queue_state *state;
-	enum kv_part part;
-	u64 revision;
-	u64 position;
-};
-
-/* kv_found: one place. */
-static bool census_add(void *context, const struct kv_pair *place)
-{
-	struct census *census = context;
-	struct paxos_queue_state *state = census->state;
-	struct kv_queue *queue = census->queue;
-	const u16 prefix = queue->prefix[census->part];
-	u64 position = place->create;
-	struct kv_pair claim;
-
-	if (!kv_queue_name(queue, place->key + prefix, place->key_len - prefix))
-		return true;
-	if (census->part == KV_PART_DEAD) {
-		state->dead++;
-		return true;
-	}
-	state->items++;
-	state->delayed += census->part == KV_PART_DELAY;
-	if (!kv_get(census->replica->store, queue->keys[KV_PART_CLAIM],
-		    queue->prefix[KV_PART_CLAIM] + queue->id_len, census->revision, &claim)) {
-		state->claimed++;
-		position = min(position, claim.create);
-	}
-	if (position < census->position) {
-		census->position = position;
-		state->pushed = le64_to_cpu(kv_place_read(place->value, place->value_len).pushed);
-		state->oldest_len = queue->id_len;
-		memcpy(state->oldest, place->key + prefix, queue->id_len);
-	}
-	return true;
+	state->items = census.items;
+	state->claimed = census.claimed;
+	state->delayed = census.delayed;
+	state->dead = census.dead;
+	if (err)
+		return err == -ENOENT ? 0 : err;
+	id = queue->prefix[kv_queue_part(place.key, place.key_len, queue->space)];
+	state->pushed = le64_to_cpu(kv_place_read(place.value, place.value_len).pushed);
+	state->oldest_len = place.key_len - id;
+	memcpy(state->oldest, place.key + id, state->oldest_len);
+	return 0;
 }
 
 /**
@@ -76,7 +41,7 @@ static bool census_add(void *context, const struct kv_pair *place)
  * @kv: the store
  * @name: of the queue
  * @name_len: of @name
- * @state: filled in. This takes time in proportion to the items
+ * @state: filled in. This takes time in proportion to the claimed items
  * @timeout_ms: as for paxos_kv_read()
  *
  * Context: Process context, sleeps; a fatal signal ends it. Not from done().
@@ -85,19 +50,18 @@ static bool census_add(void *context, const struct kv_pair *place)
 int paxos_queue_stat(struct paxos_kv *kv, const char *name, size_t name_len,
 		     struct paxos_queue_state *state, u32 timeout_ms)
 {
-	static const enum kv_part places[] = { KV_PART_DEAD, KV_PART_DELAY, KV_PART_ORDER };
 	struct kv_queue *queue = kv_queue_new(name, name_len, NULL, 0);
-	struct census census = { kv->replica, queue, state, .position = U64_MAX };
-	int err, i;
+	struct kv_replica *replica = kv->replica;
+	int err;
 
 	memset(state, 0, sizeof(*state));
 	if (IS_ERR(queue))
 		return PTR_ERR(queue);
-	err = kv_user_barrier(kv->replica, timeout_ms);
-	for (i = 0; i < ARRAY_SIZE(places) && !err; i++) {
-		census.part = places[i];
-		err = kv_queue_each(kv->replica, queue, places[i], &census.revision, census_add,
-				    &census);
+	err = kv_user_barrier(replica, timeout_ms);
+	if (!err) {
+		mutex_lock(&replica->mutex);
+		err = kv_user_error(replica) ?: queue_stat(replica->store, queue, state);
+		mutex_unlock(&replica->mutex);
 	}
 	kfree(queue);
 	return err;
@@ -158,6 +122,6 @@ int paxos_queue_next(struct paxos_kv *kv, char name[PAXOS_QUEUE_NAME_MAX + 1], u
 	range.prefix_len = scnprintf(from, sizeof(from), PAXOS_KEYS_QUEUE "%s%s", name,
 				     *name ? "0" : "");
 	return kv_user_barrier(kv->replica, timeout_ms) ?:
-	       queue_read(kv->replica, &range, next_found, name) ?: range.more ? 0 : -ENOENT;
+	       kv_queue_read(kv->replica, &range, next_found, name) ?: range.more ? 0 : -ENOENT;
 }
 EXPORT_SYMBOL_GPL(paxos_queue_next);

@@ -102,7 +102,10 @@ static int pop_claim(struct pop *pop, struct paxos_kv_request *request)
 	struct paxos_kv_item item =
 		kv_queue_do(KV_CLAIM, pop->queue, KV_PART_ORDER, terms->ttl_ms +
 			    terms->attempts * PAXOS_TERMS_ATTEMPT + terms->dead * PAXOS_TERMS_DEAD);
-	u64 revision = 0;
+	struct kv_range claims = {
+		.prefix = pop->queue->keys[KV_PART_CLAIM],
+		.prefix_len = pop->queue->prefix[KV_PART_CLAIM],
+	};
 	int err;
 
 	item.key_len = pop->queue->space;
@@ -111,7 +114,7 @@ static int pop_claim(struct pop *pop, struct paxos_kv_request *request)
 	err = paxos_kv_txn(pop->kv, request, &item, 1, pop->timeout);
 	pop->claim->lease = request->lease;
 	if (err == -ETIME && !kv_barrier(replica, pop->timeout))
-		kv_queue_each(replica, pop->queue, KV_PART_CLAIM, &revision, pop_recognise, pop);
+		kv_queue_read(replica, &claims, pop_recognise, pop);
 	return err ?: !request->lease;
 }
 

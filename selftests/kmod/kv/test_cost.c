@@ -141,7 +141,7 @@ static bool fits(void *context, const struct kv_pair *pair)
 
 static void test_oldest(void **state)
 {
-	const struct kv_choice unclaimed = { "c/", 2, fits, NULL };
+	const struct kv_choice unclaimed = { "c/", 2, fits, NULL, 0 };
 	struct kv_range keys = { .prefix = "k/", .prefix_len = 2 };
 	struct fixture *f = *state;
 	struct kv_pair pair;
@@ -162,10 +162,63 @@ static void test_oldest(void **state)
 	assert_int_equal(kv_get_oldest(&f->store, &keys, &unclaimed, &pair), -ENOENT);
 }
 
+/* A search that looks at more than 4 slices of keys rests. */
+static void newest_is(struct fixture *f, const char *prefix, u64 before)
+{
+	struct kv_range keys = { .prefix = prefix, .prefix_len = strlen(prefix) };
+	const struct kv_choice choice = { .before = before };
+	struct kv_pair pair;
+
+	f->store.slice = FEW / 4;
+	steps();
+	assert_int_equal(kv_get_oldest(&f->store, &keys, &choice, &pair), 0);
+	assert_int_equal(pair.create, before - 1);
+	assert_int_equal(steps(), 0);
+}
+
+static void test_newest(void **state)
+{
+	struct fixture *f = *state;
+	const u64 first = f->slot;
+	char key[32];
+
+	newest_is(f, "k/", 5);
+	newest_is(f, "k/", MANY + 2);
+	for (u32 i = 0; i < MANY; i++) {
+		snprintf(key, sizeof(key), "lock/l/x%llu", f->slot);
+		put(f, key, "", 0);
+	}
+	for (u32 i = 1; i <= MANY; i += 99)
+		newest_is(f, "lock/l/", first + i);
+}
+
+static void test_census(void **state)
+{
+	struct kv_range keys = { .prefix = "queue/q/", .prefix_len = 8 };
+	struct fixture *f = *state;
+	const u64 first = f->slot;
+	struct kv_census census;
+	struct kv_pair oldest;
+
+	for (u32 i = 0; i < MANY; i++) {
+		put(f, name(i % 4 ? "queue/q/order/" : "queue/q/order.delay/", i), "", 0);
+		put(f, name("queue/q/item/", i), "", 0);
+		put(f, name("queue/q/claim/", i), "", 0);
+		if (i != 7)
+			delete(f, name("queue/q/claim/", i));
+	}
+	put(f, "queue/q/order/8/of a user", "", 0);
+	steps();
+	assert_int_equal(kv_queue_census(&f->store, &keys, &census, &oldest), 0);
+	assert_in_range(steps(), 1, 2 * FEW);
+	assert_true(census.items == MANY && census.delayed == MANY / 4 && census.claimed == 1);
+	assert_int_equal(oldest.create, first);
+}
+
 static void test_budget(void **state)
 {
 	struct kv_range keys = { .prefix = "k/", .prefix_len = 2, .budget = FEW };
-	const struct kv_choice none = { "k/", 2, NULL, NULL };
+	const struct kv_choice none = { "k/", 2, NULL, NULL, 0 };
 	struct fixture *f = *state;
 	struct kv_pair pair;
 
@@ -296,6 +349,8 @@ int main(void)
 		TEST("deleted keys cost nothing", test_deleted),
 		TEST("compares of revisions pass over keys; others rest", test_compares),
 		TEST("the oldest key is found without a walk", test_oldest),
+		TEST("so is the one ahead of a waiter", test_newest),
+		TEST("a queue is counted without a walk, also among users' keys", test_census),
 		TEST("a read beyond its budget fails, and has no partial result", test_budget),
 		TEST("a compaction costs what it frees, in slices", test_compaction),
 		TEST("a read holds up only the history that it needs", test_sweep_beside_read),

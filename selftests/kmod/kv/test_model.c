@@ -123,7 +123,10 @@ static u32 model_count(const struct kv_range *range, u64 revision,
 				      revision, &other))
 				continue;
 		}
-		if (!oldest->version || pair.create < oldest->create ||
+		if (choice->before && pair.create >= choice->before)
+			continue;
+		if (!oldest->version ||
+		    (choice->before ? pair.create > oldest->create : pair.create < oldest->create) ||
 		    (pair.create == oldest->create &&
 		     kv_order_bytes(key, len, oldest->key, oldest->key_len) < 0))
 			*oldest = pair;
@@ -143,6 +146,8 @@ static void check_summaries(struct random *random, struct kv_store *store,
 		choice.unless = unless;
 		choice.unless_len = draw_key(random, unless) % 3;
 	}
+	if (random_below(random, 2))
+		choice.before = 1 + random_below(random, store->applied + 2);
 	range->after = NULL;
 	assert_int_equal(model_count(range, revision, &choice, &is), keys);
 	assert_int_equal(kv_count(store, range), 0);

@@ -154,6 +154,67 @@ static bool count_offer(void *store, const struct kv_pair *event)
 	return true;
 }
 
+/* In @revision, which is that of @then. */
+static void check_census(struct kv_store *store, const struct expected *then, u64 revision)
+{
+	struct kv_range range = { .prefix = "queue/q/", .prefix_len = 8, .revision = revision };
+	const struct expected *it, *first = NULL;
+	struct kv_census want = { .items = 0 }, got;
+	struct kv_pair oldest;
+	const char *place;
+
+	for (it = then; it < then + IDS; it++) {
+		want.dead += it->dead;
+		if (!it->position || it->dead)
+			continue;
+		want.items++;
+		want.delayed += it->delayed;
+		want.claimed += it->lease && !it->delayed;
+		/* order.delay/ sorts before order/ */
+		if (!first || it->position < first->position ||
+		    (it->position == first->position && it->delayed > first->delayed))
+			first = it;
+	}
+	assert_int_equal(kv_queue_census(store, &range, &got, &oldest), first ? 0 : -ENOENT);
+	assert_memory_equal(&got, &want, sizeof(want));
+	if (!first)
+		return;
+	place = key(first->delayed ? "order.delay" : "order", IDS + (first - then));
+	assert_int_equal(oldest.key_len, strlen(place));
+	assert_memory_equal(oldest.key, place, oldest.key_len);
+}
+
+/* Keys of users among those of a queue come and go, and are never counted. */
+static void test_strays(void **state)
+{
+	static const char *const strays[] = { "order/1", "order.delay/2", "order.dead/3", "claim/" };
+	struct fixture *f = fixture_new();
+	struct expected before[IDS];
+	const char *stray;
+
+	srand(atoi(getenv("PAXOS_SEED") ?: "1"));
+	while (f->slot < 5000) {
+		memcpy(before, items, sizeof(items));
+		stray = key(strays[rand() % 4], rand() % 2);
+		if (!(f->slot % 50)) {
+			numbers(f, KV_COMPACT, f->slot - 3, 0);
+			reload(&f->store);
+		} else if (rand() % 4) {
+			draw_step(f);
+			chosen(f);
+		} else if (rand() % 4) {
+			delete(f, stray);
+		} else {
+			put(f, stray, "", 0);
+		}
+		check_census(&f->store, items, 0);
+		if (f->store.applied > 1)
+			check_census(&f->store, before, f->store.applied - 1);
+	}
+	memset(items, 0, sizeof(items));
+	fixture_free(f);
+}
+
 static void test_random(void **state)
 {
 	struct fixture *f = fixture_new(), *poor = fixture_new();
@@ -366,6 +427,7 @@ static void test_resting_ack(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		TEST("a census follows a model, now and in the past", test_strays),
 		TEST("random steps follow a model, through snapshots and without memory", test_random),
 		TEST("an operation that is undone leaves the leases as they were", test_undone),
 		TEST("a claim's lease overtakes nothing, and ends with all its keys", test_lease),

@@ -29,6 +29,15 @@ int read_range(struct request *request, struct kv_range *range)
 	    !!attrs[PAXOS_KV_A_UNLESS])
 		return refuse(request, -EINVAL,
 			      "'oldest' needs several keys, and 'unless' needs it and a prefix");
+	if (attrs[PAXOS_KV_A_NEWEST] &&
+	    (number(attrs[PAXOS_KV_A_OLDEST]) || number(attrs[PAXOS_KV_A_EXACT])))
+		return refuse(request, -EINVAL,
+			      "'newest' needs several keys, and excludes 'oldest'");
+	if (number(attrs[PAXOS_KV_A_QUEUE]) &&
+	    (!kv_range_is_queue(range) || number(attrs[PAXOS_KV_A_EXACT]) ||
+	     number(attrs[PAXOS_KV_A_OLDEST]) || attrs[PAXOS_KV_A_NEWEST] ||
+	     number(attrs[PAXOS_KV_A_SHOW]) || number(attrs[PAXOS_KV_A_TOTAL])))
+		return refuse(request, -EINVAL, "'queue' needs the prefix queue/NAME/ alone");
 	if (number(attrs[PAXOS_KV_A_EXACT]) && (range->after || range->end))
 		return refuse(request, -EINVAL, "%s cannot be given with an exact key",
 			      range->after ? "'after'" : "an end");
@@ -46,6 +55,19 @@ static int get_refuse(struct request *request, const struct kv_range *range, int
 	return 0;
 }
 
+static int census(struct kv_store *store, struct kv_range *range, struct pairs *pairs,
+		  struct kv_pair *oldest)
+{
+	struct kv_census counted;
+	const int error = kv_queue_census(store, range, &counted, oldest);
+
+	mnl_attr_put_u64(pairs->answer, PAXOS_KV_A_COUNT, counted.items);
+	mnl_attr_put_u64(pairs->answer, PAXOS_KV_A_CLAIMED, counted.claimed);
+	mnl_attr_put_u64(pairs->answer, PAXOS_KV_A_DELAYED, counted.delayed);
+	mnl_attr_put_u64(pairs->answer, PAXOS_KV_A_DEAD, counted.dead);
+	return error;
+}
+
 static int find(struct request *request, struct kv_range *range, kv_found found,
 		void *context)
 {
@@ -55,8 +77,12 @@ static int find(struct request *request, struct kv_range *range, kv_found found,
 	int error;
 
 	choice.unless = bytes_of(request->attrs[PAXOS_KV_A_UNLESS], &choice.unless_len);
-	if (number(request->attrs[PAXOS_KV_A_OLDEST]))
+	if (request->attrs[PAXOS_KV_A_NEWEST])
+		choice.before = number(request->attrs[PAXOS_KV_A_NEWEST]) ?: UINT64_MAX;
+	if (number(request->attrs[PAXOS_KV_A_OLDEST]) || choice.before)
 		error = kv_get_oldest(store, range, &choice, &pair);
+	else if (number(request->attrs[PAXOS_KV_A_QUEUE]))
+		error = census(store, range, context, &pair);
 	else if (number(request->attrs[PAXOS_KV_A_EXACT]))
 		error = kv_get(store, range->prefix, range->prefix_len, range->revision, &pair);
 	else
@@ -93,8 +119,10 @@ static int keys_page(struct request *dump)
 	int error = read_range(dump, &range);
 
 	if (attrs[PAXOS_KV_A_TIMEOUT] || attrs[PAXOS_KV_A_END] || attrs[PAXOS_KV_A_SHOW] ||
-	    attrs[PAXOS_KV_A_TOTAL] || attrs[PAXOS_KV_A_OLDEST])
-		return refuse(dump, -EINVAL, "a dump takes no timeout, end, show, total or oldest");
+	    attrs[PAXOS_KV_A_TOTAL] || attrs[PAXOS_KV_A_OLDEST] || attrs[PAXOS_KV_A_NEWEST] ||
+	    attrs[PAXOS_KV_A_QUEUE])
+		return refuse(dump, -EINVAL,
+			      "a dump takes no timeout, end, show, total, oldest, newest or queue");
 	error = error ?: request_group(dump);
 	if (error)
 		return error;

@@ -133,6 +133,7 @@ static uint64_t draw_value(uint16_t type)
 	case PAXOS_KV_A_TIMEOUT:
 		return cmd == PAXOS_KV_CMD_WATCH ? 1 : timeout;
 	case PAXOS_KV_A_REVISION:
+	case PAXOS_KV_A_NEWEST:
 		return draw_revision();
 	case PAXOS_KV_A_LEASE:
 		return draw_lease();
@@ -167,6 +168,8 @@ static bool is_wanted(uint16_t type)
 		return below(4);
 	case PAXOS_KV_A_DATA:
 	case PAXOS_KV_A_UNLESS:
+	case PAXOS_KV_A_NEWEST:
+	case PAXOS_KV_A_QUEUE:
 		return !below(10);
 	default:
 		return !below(4);
