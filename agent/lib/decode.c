@@ -254,6 +254,11 @@ static bool decode_store(struct paxos_call *call, const char *from, const char *
 		memcpy(result->held, attrs[PAXOS_KV_A_HELD] + 1, sizeof(result->held));
 	if (attrs[PAXOS_KV_A_FAILED])
 		result->failed = number(attrs[PAXOS_KV_A_FAILED]) + 1;
+	if (call->flags & F_QUEUE) {
+		result->claimed = number(attrs[PAXOS_KV_A_CLAIMED]);
+		result->delayed = number(attrs[PAXOS_KV_A_DELAYED]);
+		result->dead = number(attrs[PAXOS_KV_A_DEAD]);
+	}
 	if (call->op == PAXOS_OP_INFO)
 		decode_info(attrs, result);
 	if (call->op >= PAXOS_OP_FENCE_GET)

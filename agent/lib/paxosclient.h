@@ -186,6 +186,8 @@ enum paxos_flag {
 	PAXOS_F_BULK = 1 << 11,		/* TXN: up to PAXOS_KV_BULK_MAX bytes */
 	PAXOS_F_INITIAL = 1 << 12,	/* LIMIT: only if it has never been set */
 	PAXOS_F_DEAD = 1 << 13,		/* POP, RELEASE: a dead letter */
+	PAXOS_F_OLDEST = 1 << 14,	/* GET: only the key that was created first */
+	PAXOS_F_NEWEST = 1 << 15,	/* GET: or last, before revision @number (0: any) */
 };
 
 /**

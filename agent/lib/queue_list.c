@@ -122,9 +122,34 @@ static void finish_named(struct job *job)
 	job_finish(job, &result);
 }
 
+static void counted(void *context, const struct paxos_result *result)
+{
+	struct job *job = context;
+	char id[NAME_SIZE];
+
+	/* The module of 1.6 cannot count, and a scope may have only the parts that are listed. */
+	if (result->error == -EOPNOTSUPP || result->error == -EPERM) {
+		job_list(job, finish_named);
+		return;
+	}
+	if (!job_stepped(job, result))
+		return;
+	job->result = *result;
+	/* Only one of the two parts leaves a valid id. */
+	if (result->n_pairs && (queue_id(result->pairs, ORDER, id) ||
+				queue_id(result->pairs, DELAY, id))) {
+		job->oldest = result->pairs->create;
+		job->result.pushed = place_read(result->pairs, PUSHED);
+		job_name(job, paxos_string(id));
+	}
+	finish_named(job);
+}
+
 void job_length(struct job *job)
 {
-	job_list(job, finish_named);
+	job_step(job, (struct paxos_request){
+		.op = PAXOS_OP_GET, .flags = PAXOS_F_PREFIX | F_QUEUE,
+	}, counted);
 }
 
 static void seek(struct job *job, struct paxos_bytes from, struct paxos_bytes after);

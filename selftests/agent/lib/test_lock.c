@@ -268,14 +268,75 @@ static void test_without_ranges_or_with_the_longest_value(void **state)
 
 static void test_keys_of_users_are_no_rivals(void **state)
 {
-	struct paxos_lock *lock;
+	struct paxos_lock *lock, *next;
 
 	works(PUT("lock/l/", "mine"));
 	works(PUT("lock/l/xyz", "mine"));
 	works(PUT("lock/l/x1/below", "mine"));
 	lock = start(client, EXCLUSIVE, "");
 	assert_states(&lock, "H");
+	works(PUT("lock/l/x2/between", "mine"));
+	next = start(client, EXCLUSIVE, "");
+	assert_states(&next, "W");
 	give_up(&lock);
+	assert_states(&next, "H");
+	give_up(&next);
+}
+
+/* That module cannot find the key ahead, so the library lists them all. */
+static void test_waiting_with_the_module_of_1_6(void **state)
+{
+	struct paxos_lock *locks[3] = { start(client, EXCLUSIVE, "") };
+
+	for (int i = 1; i < 3; i++) {
+		inject(FAULT_REFUSE, PAXOS_KV_CMD_GET, 1, -EINVAL, "Unknown attribute type");
+		locks[i] = start(client, EXCLUSIVE, "");
+	}
+	assert_states(locks, "HWW");
+	inject(FAULT_REFUSE, PAXOS_KV_CMD_GET, 1, -EINVAL, "Unknown attribute type");
+	give_up(&locks[0]);
+	assert_states(locks, "-HW");
+	give_up(&locks[1]);
+	give_up(&locks[2]);
+}
+
+/* Bytes of answers to join behind @others, and to get the lock with as many behind. */
+static size_t turn_cost(enum paxos_lock_kind kind, unsigned int others)
+{
+	const char *prefix = kind == PAXOS_LOCK_ELECTION ? "elect/l/x00" : "lock/l/x00";
+	struct paxos_lock *lock;
+	char behind[20];
+	size_t cost;
+
+	fill(prefix, others, 0);
+	kernel.received = 0;
+	lock = start(client, kind, "");
+	cost = kernel.received;
+	snprintf(behind, sizeof(behind), "%.*s2", (int)strlen(prefix) - 1, prefix);
+	fill(behind, others, 0);
+	assert_states(&lock, "W");
+	kernel.received = 0;
+	works(REQUEST(TXN, ITEMS(paxos_do(THEN, PAXOS_KV_OPERATION_DELETE_PREFIX, S(prefix)))));
+	run(0);
+	assert_states(&lock, "H");
+	if (kind == PAXOS_LOCK_ELECTION)
+		assert_int_equal(paxos_election_leader(client, "l")->pairs->create,
+				 paxos_lock_token(lock));
+	cost += kernel.received;
+	give_up(&lock);
+	delete_keys();
+	run(TTL);
+	return cost;
+}
+
+static void test_a_turn_costs_the_same_among_many(void **state)
+{
+	for (enum paxos_lock_kind kind = EXCLUSIVE; kind <= PAXOS_LOCK_ELECTION; kind++) {
+		const size_t few = turn_cost(kind, 10);
+
+		/* Some keys have more digits. */
+		assert_in_range(turn_cost(kind, 1000), few, few + 32);
+	}
 }
 
 static const char *leader(void)
@@ -393,6 +454,8 @@ int main(void)
 		TEST(test_joining_fails),
 		TEST(test_without_ranges_or_with_the_longest_value),
 		TEST(test_keys_of_users_are_no_rivals),
+		TEST(test_waiting_with_the_module_of_1_6),
+		TEST(test_a_turn_costs_the_same_among_many),
 		TEST(test_an_election_and_its_value),
 		TEST(test_a_value_is_set_while_it_joins),
 		TEST(test_the_callback_frees_it),

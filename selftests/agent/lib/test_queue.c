@@ -5,10 +5,11 @@
 #define PUSH(name, what) REQUEST(PUSH, .key = S("q"), .id = S(name), .value = S(what))
 #define POP(...)	 REQUEST(POP, .key = S("q"), __VA_ARGS__)
 #define ACK(name, token) REQUEST(ACK, .key = S("q"), .id = S(name), .revision = token)
+#define LENGTH		 REQUEST(LENGTH, .key = S("q"))
 
 static void assert_length(u64 count, u64 claimed)
 {
-	const struct paxos_result *result = works(REQUEST(LENGTH, .key = S("q")));
+	const struct paxos_result *result = works(LENGTH);
 
 	assert_int_equal(result->count, count);
 	assert_int_equal(result->claimed, claimed);
@@ -170,8 +171,8 @@ static void test_names_and_sizes(void **state)
 	works(REQUEST(ACK, .key = longest, .id = result->pairs->key, .revision = result->revision));
 }
 
-/* Bytes of answers for a pop, once the queue has grown to @length. */
-static size_t pop_cost(unsigned int from, unsigned int length)
+/* Bytes of answers to @request, once the queue has grown to @length. */
+static size_t cost(const struct paxos_request *request, unsigned int from, unsigned int length)
 {
 	char id[20];
 
@@ -180,16 +181,24 @@ static size_t pop_cost(unsigned int from, unsigned int length)
 		works(PUSH(id, "1"));
 	}
 	kernel.received = 0;
-	works(POP());
+	works(request);
 	return kernel.received;
 }
 
 static void test_a_pop_costs_the_same_in_a_long_queue(void **state)
 {
-	const size_t few = pop_cost(0, 100);
+	const size_t few = cost(POP(), 0, 100);
 
-	assert_int_equal(pop_cost(100, 10000), few);
+	assert_int_equal(cost(POP(), 100, 10000), few);
 	pop("99997=1");
+}
+
+static void test_the_length_of_a_long_queue_costs_the_same(void **state)
+{
+	const size_t few = cost(LENGTH, 0, 100);
+
+	assert_int_equal(cost(LENGTH, 100, 10000), few);
+	assert_length(10000, 0);
 }
 
 static void test_a_pop_is_cancelled_at_any_step(void **state)
@@ -274,11 +283,11 @@ static void test_delays_and_dead_letters(void **state)
 	works(RELEASE("z", pop("z=1"), .ttl = 3000));
 	assert_false(works(PUSH("z", "2"))->succeeded);
 	fails(-ENODATA, POP(.number = 2900));
-	result = works(REQUEST(LENGTH, .key = S("q")));
+	result = works(LENGTH);
 	assert_true(result->count == 1 && result->delayed == 1 && result->pushed);
 	assert_int_equal(works(POP(.number = 300, .ttl = 1000, .limit = 2))->deliveries, 2);
 	fails(-ENODATA, POP(.number = 2000, .limit = 2));
-	assert_int_equal(works(REQUEST(LENGTH, .key = S("q")))->dead, 1);
+	assert_int_equal(works(LENGTH)->dead, 1);
 	works(RELEASE("z", works(POP(.flags = PAXOS_F_DEAD))->revision));
 	result = works(POP());
 	assert_int_equal(result->deliveries, 1);
@@ -301,7 +310,31 @@ static void test_queues_are_listed(void **state)
 	assert_string_equal(show(works(REQUEST(NEXT_QUEUE, .key = S("q")))), "q0=");
 	assert_string_equal(show(works(REQUEST(NEXT_QUEUE, .key = S("q0")))), "");
 	pop("z=1");
-	assert_string_equal(show(works(REQUEST(LENGTH, .key = S("q")))), "z=");
+	assert_string_equal(show(works(LENGTH)), "z=");
+}
+
+/* That module does not know how to count, so the library lists the keys. */
+static void test_the_length_is_the_same_with_the_module_of_1_6(void **state)
+{
+	const struct paxos_result *result;
+	u64 token;
+
+	works(PUT("queue/q/order/not/ours", ""));
+	works(PUT("queue/q/claim/nothing", ""));
+	for (int i = 6; i; i--)
+		works(PUSH(filler(i), ""));
+	token = pop("xxxxxx=");
+	works(RELEASE("xxxxxx", token, .flags = PAXOS_F_DEAD));
+	pop("xxxxx=");
+	token = pop("xxxx=");
+	works(RELEASE("xxxx", token, .ttl = 1000));
+	for (int old = 0; old < 2; old++) {
+		inject(FAULT_REFUSE, PAXOS_KV_CMD_GET, old, -EINVAL, "Unknown attribute type");
+		result = works(LENGTH);
+		assert_string_equal(show(result), "xxxxx=");
+		assert_true(result->count == 5 && result->claimed == 1 && result->delayed == 1);
+		assert_true(result->dead == 1 && result->pushed);
+	}
 }
 
 /* A store may hold such claims from the releases up to 1.6. */
@@ -333,6 +366,8 @@ int main(void)
 		TEST(test_a_place_without_an_item_is_forgotten),
 		TEST(test_names_and_sizes),
 		TEST(test_a_pop_costs_the_same_in_a_long_queue),
+		TEST(test_the_length_of_a_long_queue_costs_the_same),
+		TEST(test_the_length_is_the_same_with_the_module_of_1_6),
 		TEST(test_a_pop_is_cancelled_at_any_step),
 		TEST(test_a_claim_is_extended_and_released),
 		TEST(test_queues_are_listed),
