@@ -176,10 +176,16 @@ static void take_look(struct range *range, const struct paxos_result *answer)
 	release(candidate);
 }
 
-/* Who is before this one? */
+/* Who is before this one? While it waits, its own key and the next older one will do. */
 static void look(struct candidate *candidate)
 {
-	candidate->request = (struct api_range_request){ .keys_only = true };
+	candidate->request = (struct api_range_request){
+		.keys_only = true,
+		.sort_target = API_BY_CREATE,
+		.sort_order = API_SORT_DESCEND,
+		.max_create_revision = candidate->created,
+		.limit = candidate->call && candidate->created,
+	};
 	candidate_read(&candidate->range, candidate->gateway, &candidate->name,
 		       &candidate->request, take_look);
 }

@@ -44,18 +44,60 @@ static uint32_t shown(const struct range *range)
 	return 0;
 }
 
+/* Locks and elections want the oldest or the newest key, which the store finds by itself. */
+static uint32_t picked(const struct range *range)
+{
+	const struct api_range_request *request = range->request;
+
+	if (range->raw || request->count_only || request->limit != 1 ||
+	    request->sort_target != API_BY_CREATE || !request->range_end.length ||
+	    request->min_mod_revision || request->max_mod_revision ||
+	    request->min_create_revision || request->max_create_revision < 0)
+		return 0;
+	if (request->sort_order == API_SORT_DESCEND)
+		return range->old_module ? 0 : PAXOS_F_NEWEST;
+	return request->max_create_revision ? 0 : PAXOS_F_OLDEST;
+}
+
+/*
+ * Below a maximum, only a second key shows that there are more: an older one, or else one
+ * that was created with the first. True: it was asked for.
+ */
+static bool pick_second(struct range *range)
+{
+	const struct api_key_value *first = range->kvs;
+	struct scan *scan = &range->scan;
+	bool older;
+
+	if (!range->request->max_create_revision) {
+		range->more = range->count > 1;
+		return false;
+	}
+	if (range->n != 1 || range->count == 1 || range->picks == 2)
+		return false;
+	older = !range->picks++;
+	range->paged = true;
+	scan->number = first->create_revision + !older;
+	scan_resume(scan, range->revision, older ? paxos_string("") : to_store(&first->key));
+	return true;
+}
+
 static void take_get(struct store_call *ask, const struct paxos_result *answer);
 
 static void ask_first_page(struct range *range, enum read_purpose purpose)
 {
+	const uint64_t newest = range->request->max_create_revision;
 	struct scan *scan = &range->scan;
 
 	scan_set_range(scan, range->gateway, &range->request->key, &range->request->range_end);
 	scan->purpose = purpose;
 	scan->revision = range->revision;
 	scan->limit = limit_of(range);
+	scan->number = newest ? newest + 1 : 0;
+	range->picks = 0;
 	/* Without a limit, all are counted here. */
-	scan->flags |= shown(range) | (scan->limit ? PAXOS_F_TOTAL : 0);
+	scan->flags |= shown(range) | picked(range) |
+		       (scan->limit || picked(range) ? PAXOS_F_TOTAL : 0);
 	scan_start(scan, range->gateway->store, take_get);
 }
 
@@ -129,8 +171,14 @@ static void take_get(struct store_call *ask, const struct paxos_result *answer)
 	struct range *range = (struct range *)ask;
 	const uint64_t limit = limit_of(range);
 	const size_t before = range->n;
+	const bool picks = picked(range);
 	bool more;
 
+	if (answer->error == -EOPNOTSUPP && picked(range) == PAXOS_F_NEWEST && !range->paged) {
+		range->old_module = true;
+		ask_first_page(range, range->purpose);
+		return;
+	}
 	if (answer->error == -ESTALE && range->now) {
 		const enum read_purpose purpose = range->paged ? READ_FOLLOW_UP : range->purpose;
 
@@ -149,7 +197,7 @@ static void take_get(struct store_call *ask, const struct paxos_result *answer)
 	more = answer->more;
 	if (!range->paged)
 		range->count = answer->count;
-	if (!range_take(range, answer, !range->page && (range->keep || more))) {
+	if (!range_take(range, answer, !range->page && (range->keep || more || picks))) {
 		range->done(range, &failed);
 		return;
 	}
@@ -165,7 +213,9 @@ static void take_get(struct store_call *ask, const struct paxos_result *answer)
 		scan_next(&range->scan, answer);
 		return;
 	}
-	if (!limit && shown(range) != PAXOS_F_COUNT)
+	if (picks && pick_second(range))
+		return;
+	if (!limit && !picks && shown(range) != PAXOS_F_COUNT)
 		range->count = range->n;
 	range->done(range, answer);
 }

@@ -25,6 +25,8 @@
  * @bytes: of their keys and values. Those of the last @borrowed pairs are the store's answer's
  * @count: of all keys in the range
  * @more: there are more than these
+ * @picks: how often a second key was asked for. If the request is for the oldest or the
+ *	   newest one, @kvs has only that and the next, unless an @old_module sends all
  */
 struct range {
 	struct scan scan;
@@ -45,7 +47,8 @@ struct range {
 	bool more;
 	bool now;
 	size_t room;
-	bool paged;
+	bool paged, old_module;
+	uint8_t picks;
 };
 
 /* Set the first fields, for a reading in memory of @call. */

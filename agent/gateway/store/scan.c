@@ -23,7 +23,7 @@ static inline struct paxos_request scan_request(const struct scan *scan)
 {
 	return (struct paxos_request){
 		.flags = scan->flags, .space = scan->space, .key = scan->key, .end = scan->end,
-		.revision = scan->revision, .limit = scan->limit,
+		.revision = scan->revision, .limit = scan->limit, .number = scan->number,
 	};
 }
 

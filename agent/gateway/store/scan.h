@@ -10,8 +10,8 @@
 
 /**
  * struct scan - in the caller's memory, cleared at first
- * @space, @key, @end, @flags, @revision: as in a PAXOS_OP_GET. The bytes must last until the
- *	last page, but a prefix only until scan_start() returns
+ * @space, @key, @end, @flags, @revision, @number: as in a PAXOS_OP_GET. The bytes must last
+ *	until the last page, but a prefix only until scan_start() returns
  * @purpose: of the first page. The others are follow-ups
  * @limit: the most pairs in the next page; 0: as many as fit
  */
@@ -20,7 +20,7 @@ struct scan {
 	struct paxos_bytes space, key, end;
 	uint32_t flags;
 	enum read_purpose purpose;
-	uint64_t revision, limit;
+	uint64_t revision, limit, number;
 };
 
 /* The keys below Prefix that @flags select. */

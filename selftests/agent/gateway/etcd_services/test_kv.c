@@ -210,6 +210,45 @@ static void test_order_and_filters(void **state)
 	assert_string_equal(keys(&request), "b ba ");
 }
 
+/* With a minimum that every key meets, the gateway reads them all, and sorts them. */
+static void assert_picks(struct api_range_request request)
+{
+	char *sorted;
+
+	request.min_mod_revision = 1;
+	sorted = strdup(client_ask("Range", &request));
+	request.min_mod_revision = 0;
+	kernel.asked[PAXOS_KV_CMD_GET] = 0;
+	assert_string_equal(client_ask("Range", &request), sorted);
+	assert_in_range(kernel.asked[PAXOS_KV_CMD_GET], 1, 3);
+	/* As the module of 1.6 does. */
+	kernel.fail = request.sort_order == API_SORT_DESCEND ? -EOPNOTSUPP : 0;
+	assert_string_equal(client_ask("Range", &request), sorted);
+	free(sorted);
+}
+
+static void test_the_oldest_and_the_newest_take_few_questions(void **state)
+{
+	struct api_range_request request = {
+		.key = b("a"), .range_end = b("z"), .sort_target = API_BY_CREATE, .limit = 1,
+	};
+
+	(void)state;
+	kernel.pairs = 1;
+	for (int i = 0; i < 8; i++) {
+		request.sort_order = API_SORT_ASCEND;
+		request.max_create_revision = 0;
+		assert_picks(request);
+		request.sort_order = API_SORT_DESCEND;
+		for (; request.max_create_revision < 20; request.max_create_revision++)
+			assert_picks(request);
+		/* Some are created together. */
+		if (i % 3 == 0)
+			kernel_stage((char[]){ 'p', '/', 'y' - i, 0 }, "1");
+		kernel_put((char[]){ 'p', '/', 'a' + i * 5 % 8, 0 }, "2");
+	}
+}
+
 static void test_past(void **state)
 {
 	struct api_range_request request = { .key = b("a"), .revision = 14 };
@@ -431,6 +470,7 @@ int main(void)
 		TEST(test_compacted_between_pages),
 		TEST(test_a_page_with_its_count_is_one_question),
 		TEST(test_order_and_filters),
+		TEST(test_the_oldest_and_the_newest_take_few_questions),
 		TEST(test_past),
 		TEST(test_put),
 		TEST(test_put_that_keeps),

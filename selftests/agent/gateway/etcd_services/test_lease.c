@@ -217,6 +217,29 @@ static void test_lock(void **state)
 	client_end(fourth);
 }
 
+static void test_a_turn_takes_few_questions_among_many(void **state)
+{
+	const struct api_unlock_request unlock = { .key = b("l/1") };
+	struct call *calls[100];
+	int i;
+
+	(void)state;
+	kernel.pairs = 1;
+	for (i = 0; i < 100; i++) {
+		grant(1 + i);
+		kernel.asked[PAXOS_KV_CMD_GET] = 0;
+		calls[i] = lock(1 + i);
+	}
+	client_ask("Unlock", &unlock);
+	kernel_run();
+	assert_non_null(strstr(client_said(calls[1]), "key=l/2;"));
+	assert_string_equal(client_said(calls[2]), "");
+	assert_in_range(kernel.asked[PAXOS_KV_CMD_GET], 2, 5);
+	while (i--)
+		client_end(calls[i]);
+	kernel_run();
+}
+
 static void test_lock_without_lease(void **state)
 {
 	const struct api_lease_leases_request all = { .nothing = false };
@@ -537,6 +560,7 @@ int main(void)
 		TEST(test_time_to_live_asks_a_quorum),
 		TEST(test_keep_alive_unread),
 		TEST(test_lock),
+		TEST(test_a_turn_takes_few_questions_among_many),
 		TEST(test_lock_without_lease),
 		TEST(test_lock_again),
 		TEST(test_holder_locks_again),
