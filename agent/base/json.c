@@ -16,9 +16,38 @@ static __thread struct level {
 } levels[DEPTH];
 static __thread unsigned int depth;
 
+/* What json_output() has yet to get. It is empty whenever no object or array is open. */
+static __thread char pending[1024];
+static __thread size_t n_pending;
+
 __attribute__((weak)) void json_output(const void *bytes, size_t length)
 {
 	fwrite(bytes, 1, length, stdout);
+}
+
+static void flush(void)
+{
+	json_output(pending, n_pending);
+	n_pending = 0;
+}
+
+static void add(const void *bytes, size_t length)
+{
+	if (length > sizeof(pending) - n_pending)
+		flush();
+	if (length > sizeof(pending)) {
+		json_output(bytes, length);
+		return;
+	}
+	memcpy(pending + n_pending, bytes, length);
+	n_pending += length;
+}
+
+static void add_char(char c)
+{
+	if (n_pending == sizeof(pending))
+		flush();
+	pending[n_pending++] = c;
 }
 
 static void separate(void)
@@ -29,7 +58,7 @@ static void separate(void)
 		return;
 	level = &levels[depth - 1];
 	if (level->items++)
-		json_output(level->closer == '}' && !(level->items % 2) ? ":" : ",", 1);
+		add_char(level->closer == '}' && !(level->items % 2) ? ':' : ',');
 }
 
 /* @n: the length of the character at @at, or 0 for a byte that is not UTF-8. */
@@ -39,13 +68,16 @@ static void escape(const uint8_t *at, size_t n)
 	const char *found = memchr(special, *at, strlen(special));
 	char text[8];
 
-	if (found)
-		sprintf(text, "\\%c", letters[found - special]);
-	else if (*at < ' ')
-		sprintf(text, "\\u%04X", *at);
+	add_char('\\');
+	if (found) {
+		add_char(letters[found - special]);
+		return;
+	}
+	if (*at < ' ')
+		sprintf(text, "u%04X", *at);
 	else
-		sprintf(text, "\\u%04x", n ? at[n - 1] : 0xfffd);
-	json_output(text, strlen(text));
+		sprintf(text, "u%04x", n ? at[n - 1] : 0xfffd);
+	add(text, strlen(text));
 }
 
 /* JSON allows DEL and the C1 controls. They are escaped because terminals obey them. */
@@ -54,20 +86,19 @@ static void quote(const uint8_t *at, size_t length)
 	size_t from = 0, i, n;
 
 	separate();
-	json_output("\"", 1);
-	for (i = 0; i < length; i += n ?: 1) {
-		n = 1;
-		if (at[i] >= ' ' && at[i] < 0x7f && at[i] != '"' && at[i] != '\\')
-			continue;
+	add_char('"');
+	for (i = 0; (i += ascii_length(at + i, length - i, '"')) < length; i += n ?: 1) {
 		n = utf8_length(at + i, length - i);
 		if (n > 1 && !utf8_control(at + i, n))
 			continue;
-		json_output(at + from, i - from);
+		add(at + from, i - from);
 		escape(at + i, n);
 		from = i + (n ?: 1);
 	}
-	json_output(at + from, length - from);
-	json_output("\"", 1);
+	add(at + from, length - from);
+	add_char('"');
+	if (!depth)
+		flush();
 }
 
 static void write_name(const char *name)
@@ -80,20 +111,24 @@ static void write_plain(const char *name, const char *text)
 {
 	write_name(name);
 	separate();
-	json_output(text, strlen(text));
+	add(text, strlen(text));
+	if (!depth)
+		flush();
 }
 
-static void begin(const char *name, const char *opener, char closer)
+static void begin(const char *name, char opener, char closer)
 {
 	if (depth == DEPTH)
 		abort();
-	write_plain(name, opener);
+	write_name(name);
+	separate();
+	add_char(opener);
 	levels[depth++] = (struct level){ .closer = closer };
 }
 
 void json_put_object(const char *name)
 {
-	begin(name, "{", '}');
+	begin(name, '{', '}');
 }
 
 void json_put_group(uint64_t group)
@@ -104,24 +139,30 @@ void json_put_group(uint64_t group)
 
 void json_put_array(const char *name)
 {
-	begin(name, "[", ']');
+	begin(name, '[', ']');
 }
 
 void json_end(void)
 {
 	if (!depth)
 		abort();
-	json_output(&levels[--depth].closer, 1);
-	if (!depth)
-		json_output("\n", 1);
+	add_char(levels[--depth].closer);
+	if (depth)
+		return;
+	add_char('\n');
+	flush();
 }
 
 void json_number(const char *name, uint64_t number)
 {
-	char text[24];
+	char text[24], *at = text + sizeof(text);
 
-	sprintf(text, "%" PRIu64, number);
-	write_plain(name, text);
+	/* sprintf() is slow, and each key of a listing has four numbers. */
+	*--at = '\0';
+	do
+		*--at = '0' + number % 10;
+	while (number /= 10);
+	write_plain(name, at);
 }
 
 void json_signed(const char *name, int64_t number)

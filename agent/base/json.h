@@ -12,7 +12,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Receives the text. It goes to standard output unless the program defines this. */
+/*
+ * Receives the text, at the latest when the outermost object ends. It goes to standard
+ * output unless the program defines this.
+ */
 void json_output(const void *bytes, size_t length);
 
 void json_put_object(const char *name);

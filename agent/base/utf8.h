@@ -5,6 +5,33 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
+
+/* Are these 8 bytes as ascii_length() wants them? No sum carries unless one is not ASCII. */
+static inline bool ascii_word(const uint8_t *at, uint8_t quote)
+{
+	const uint64_t each = 0x0101010101010101;
+	uint64_t word, above, below, special;
+
+	memcpy(&word, at, sizeof(word));
+	above = word | (word + each);
+	below = ~(word + (0x80 - ' ') * each);
+	special = ~((word ^ ('\\' * each)) + 0x7f * each) | ~((word ^ (quote * each)) + 0x7f * each);
+	return !((above | below | special) & (0x80 * each));
+}
+
+/* How many bytes from @at on are printable ASCII, and neither a backslash nor @quote. */
+static inline size_t ascii_length(const uint8_t *at, size_t length, uint8_t quote)
+{
+	size_t n = 0;
+
+	while (length - n >= sizeof(uint64_t) && ascii_word(at + n, quote))
+		n += sizeof(uint64_t);
+	for (; n < length; n++)
+		if (at[n] < 0x20 || at[n] > 0x7e || at[n] == '\\' || at[n] == quote)
+			break;
+	return n;
+}
 
 /* The length of the character at @at, or 0 if it is not UTF-8. @left is not 0. */
 static inline size_t utf8_length(const uint8_t *at, size_t left)
@@ -29,7 +56,7 @@ static inline bool utf8_valid(const uint8_t *at, size_t left)
 	size_t n;
 
 	for (; left; at += n, left -= n) {
-		n = utf8_length(at, left);
+		n = ascii_length(at, left, '\\') ?: utf8_length(at, left);
 		if (!n)
 			return false;
 	}

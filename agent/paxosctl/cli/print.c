@@ -64,32 +64,6 @@ int print_flush(void)
 	return -1;
 }
 
-/* Are these 8 bytes printable ASCII, and no backslash? No sum carries unless one is not ASCII. */
-static bool plain_word(const uint8_t *at)
-{
-	const uint64_t each = 0x0101010101010101;
-	uint64_t word, above, below, backslash;
-
-	memcpy(&word, at, sizeof(word));
-	above = word | (word + each);
-	below = ~(word + (0x80 - ' ') * each);
-	backslash = ~((word ^ ('\\' * each)) + 0x7f * each);
-	return !((above | below | backslash) & (0x80 * each));
-}
-
-/* How many bytes from @at on can be printed as they are. */
-static size_t plain_length(const uint8_t *at, size_t length)
-{
-	size_t n = 0;
-
-	while (length - n >= sizeof(uint64_t) && plain_word(at + n))
-		n += sizeof(uint64_t);
-	for (; n < length; n++)
-		if (at[n] < 0x20 || at[n] > 0x7e || at[n] == '\\')
-			break;
-	return n;
-}
-
 void print_escaped(const void *bytes, size_t length)
 {
 	static const char letters[] = "\nn\tt\rr\\\\";
@@ -98,7 +72,7 @@ void print_escaped(const void *bytes, size_t length)
 	size_t n;
 
 	for (; length; at += n, length -= n) {
-		n = plain_length(at, length);
+		n = ascii_length(at, length, '\\');
 		if (n) {
 			print_raw(at, n);
 			continue;

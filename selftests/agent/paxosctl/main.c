@@ -12,6 +12,7 @@
 #include "base/config_lines.h"
 #include "paxosctl/members/group.h"
 #include "paxosctl/monitor/status.h"
+#include "paxosctl/store/kv.h"
 #include "test.h"
 
 /* A stream into memory, and how much of it was already read. */
@@ -142,6 +143,59 @@ static void json_is_json(void **state)
 			    "\"list\":[-9223372036854775808,9223372036854775807,"
 			    "9223372036854775808,18446744073709551615,{}],"
 			    "\"no\":null,\"yes\":true}\n");
+}
+
+static void json_escapes_a_byte_wherever_it_stands(void **state)
+{
+	static const char plain[] = " ~[]az!#[]az ~[]az.";
+	char text[sizeof(plain)], wanted[3 * sizeof(plain)];
+	const char *alone;
+	int byte, at;
+
+	(void)state;
+	for (byte = 0; byte < 256; byte++) {
+		for (at = 0; plain[at]; at++) {
+			strcpy(text, plain);
+			text[at] = byte;
+			json_text(NULL, text + at, 1);
+			alone = output();
+			snprintf(wanted, sizeof(wanted), "\"%.*s%.*s%s\"", at, plain,
+				 (int)strlen(alone) - 2, alone + 1, plain + at + 1);
+			json_text(NULL, text, strlen(plain));
+			assert_string_equal(output(), wanted);
+		}
+	}
+	json_text(NULL, "\0\b\f\r\t\x1b\xff", 7);
+	assert_string_equal(output(), "\"\\u0000\\b\\f\\r\\t\\u001B\\ufffd\"");
+}
+
+static ssize_t count_write(void *writes, const char *bytes, size_t length)
+{
+	++*(unsigned int *)writes;
+	return fwrite(bytes, 1, length, printed.stream);
+}
+
+/* Each write to a stream costs as much as a field. */
+static void json_is_written_in_few_pieces(void **state)
+{
+	static char value[9000];
+	struct paxos_pair pair = { .key = paxos_string("k"), .value = { value, 100 } };
+	unsigned int writes = 0;
+
+	(void)state;
+	memset(value, '"', sizeof(value) / 3);
+	memset(value + sizeof(value) / 3, 'x', sizeof(value) / 3 * 2);
+	print_json = true;
+	print_to = fopencookie(&writes, "w", (cookie_io_functions_t){ .write = count_write });
+	setbuf(print_to, NULL);
+	pair_print(&pair);
+	assert_int_equal(writes, 1);
+	assert_int_equal(strlen(output()), 264);
+	pair.value.length = sizeof(value);
+	pair_print(&pair);
+	assert_in_range(writes, 2, 10);
+	assert_int_equal(strlen(output()), 64 + sizeof(value) / 3 * 4);
+	fclose(print_to);
 }
 
 static void numbers_in_words(void **state)
@@ -411,6 +465,8 @@ int main(void)
 		TEST(escapes_what_a_terminal_would_obey),
 		TEST(a_byte_is_escaped_alike_wherever_it_stands),
 		TEST(json_is_json),
+		TEST(json_escapes_a_byte_wherever_it_stands),
+		TEST(json_is_written_in_few_pieces),
 		TEST(numbers_in_words),
 		TEST(parses_numbers_and_sizes),
 		TEST(parses_times),
