@@ -232,6 +232,7 @@ enum paxos_drop paxos_learner_learn(struct paxos_core *core,
 				    const struct paxos_message *message);
 void paxos_learner_behind(struct paxos_core *core, u64 held);
 void paxos_learner_reached(struct paxos_core *core);
+void paxos_learner_written(struct paxos_core *core);
 void paxos_learner_ask(struct paxos_core *core);
 void paxos_learner_show(struct paxos_core *core, u8 to, u64 first, u64 last,
 			u32 stamp);

@@ -178,6 +178,16 @@ void paxos_learner_ask(struct paxos_core *core)
 	paxos_wake(core, core->fetch_retry);
 }
 
+/* The disk may have made room for an answer that had none: ask again without a time-out. */
+void paxos_learner_written(struct paxos_core *core)
+{
+	if (!core->fetch_refused)
+		return;
+	core->fetch_refused = false;
+	core->fetch_retry = core->now;
+	paxos_wake(core, core->now);
+}
+
 /* Follow the leader of @message, if it is a new one. */
 static void learner_follow(struct paxos_core *core,
 			   const struct paxos_message *message)
@@ -417,6 +427,7 @@ enum paxos_drop paxos_learner_learn(struct paxos_core *core,
 		return PAXOS_DROP_NONE;
 	}
 	drop = learn_check(core, message);
+	core->fetch_refused = drop == PAXOS_DROP_WINDOW || drop == PAXOS_DROP_NOMEM;
 	if (drop)
 		return ended ? PAXOS_DROP_NONE : drop;
 	paxos_peer_answered(core, message, &core->peers[message->from].network);

@@ -159,6 +159,7 @@ int paxos_core_durable(struct paxos_core *core, u64 lsn, u64 now)
 		}
 	}
 	paxos_acceptor_flush(core);
+	paxos_learner_written(core);
 	paxos_call_end(core);
 	return 0;
 }

@@ -329,6 +329,33 @@ static void test_small_log(void **state)
 	cluster_free(c);
 }
 
+static void test_fetch_after_write(void **state)
+{
+	struct cluster *c = cluster_make(3);
+	struct paxos_item item;
+	u32 sent;
+
+	c->wiped = true;
+	c->settings.window = 16;
+	c->settings.log_size = 32;
+	host_boot(c, 1);
+	host_start(c, 1);
+	disk_slow(c, 1, true);
+	say_commit(c, 2, 1, B(1, 2), 1000);
+	for (u64 slot = 1; slot <= 33; slot++) {
+		item = item_make(slot, B(1, 2), 2, slot, "v");
+		assert_drop(slot <= 32 ? PAXOS_DROP_NONE : PAXOS_DROP_WINDOW,
+			    say_chosen(c, 2, 1, 1, &item, 1));
+	}
+	sent = c->sent[PAXOS_FETCH];
+	advance(c, MS);
+	assert_int_equal(c->sent[PAXOS_FETCH], sent);
+	disk_flush(c, 1);
+	advance(c, MS);
+	assert_int_equal(c->sent[PAXOS_FETCH], sent + 1);
+	cluster_free(c);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -346,6 +373,8 @@ int main(void)
 		     test_small_log),
 		TEST("a Fetch without an answer is repeated, not stormed",
 		     test_fetch_again),
+		TEST("what had no room is fetched again after the next write",
+		     test_fetch_after_write),
 		TEST("who was away fetches page by page",
 		     test_fetched_in_pages),
 		TEST("law 4: no memory for one chosen value: none is learnt",
