@@ -235,6 +235,18 @@ struct nlmsghdr *netlink_begin_all(struct netlink *netlink, uint8_t cmd)
 	return message;
 }
 
+static void take_events(struct netlink *netlink, const struct nlattr *groups)
+{
+	const struct nlattr *group, *attrs[CTRL_ATTR_MCAST_GRP_MAX + 1];
+
+	netlink_for_each_in(group, groups, NLA_HDRLEN, groups->nla_len) {
+		netlink_parse_nested(group, attrs, CTRL_ATTR_MCAST_GRP_MAX);
+		if (attrs[CTRL_ATTR_MCAST_GRP_NAME] &&
+		    !strcmp(mnl_attr_get_str(attrs[CTRL_ATTR_MCAST_GRP_NAME]), PAXOS_MCGRP_EVENTS))
+			netlink->events = netlink_u32(attrs[CTRL_ATTR_MCAST_GRP_ID]);
+	}
+}
+
 static int take_family(void *context, const struct nlmsghdr *message,
 		       const struct nlattr *const attrs[])
 {
@@ -245,6 +257,8 @@ static int take_family(void *context, const struct nlmsghdr *message,
 	mnl_attr_for_each(attr, message, sizeof(struct genlmsghdr))
 		if (mnl_attr_get_type(attr) == CTRL_ATTR_FAMILY_ID)
 			netlink->family = mnl_attr_get_u16(attr);
+		else if (mnl_attr_get_type(attr) == CTRL_ATTR_MCAST_GROUPS)
+			take_events(netlink, attr);
 	return 0;
 }
 
@@ -264,6 +278,21 @@ int netlink_find_family(struct netlink *netlink, const char *name)
 			     "the kernel did not return the id of the netlink family %s",
 			     name);
 	return result;
+}
+
+int netlink_listen(struct netlink *netlink)
+{
+	if (!mnl_socket_setsockopt(netlink->socket, NETLINK_ADD_MEMBERSHIP, &netlink->events,
+				   sizeof(netlink->events)))
+		return 0;
+	return fault(netlink, -errno, "cannot listen to the kernel's events: %s", strerror(errno));
+}
+
+void netlink_drain(struct netlink *netlink)
+{
+	while (recv(netlink_fd(netlink), netlink->answer, NETLINK_ANSWER_MAX, MSG_DONTWAIT) >= 0 ||
+	       errno == ENOBUFS)
+		;
 }
 
 static void set_buffers(int fd)

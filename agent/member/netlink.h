@@ -19,6 +19,7 @@
  * struct netlink - one socket, for one thread
  * @socket: libmnl's
  * @family: number of the family
+ * @events: number of its multicast group of that name
  * @seq: of the last request
  * @request: the one being built; NETLINK_REQUEST_MAX bytes
  * @answer: NETLINK_ANSWER_MAX bytes
@@ -27,6 +28,7 @@
 struct netlink {
 	struct mnl_socket *socket;
 	uint16_t family;
+	uint32_t events;
 	uint32_t seq;
 	void *request;
 	void *answer;
@@ -41,6 +43,9 @@ typedef int (*netlink_visit)(void *context, const struct nlmsghdr *message,
 int netlink_open(struct netlink *netlink);
 /* Later requests go to the family @name. */
 int netlink_find_family(struct netlink *netlink, const char *name);
+/* From now on, any event of any group makes the socket readable, until it is drained. */
+int netlink_listen(struct netlink *netlink);
+void netlink_drain(struct netlink *netlink);
 void netlink_close(struct netlink *netlink);
 int netlink_fd(const struct netlink *netlink);
 uint32_t netlink_port(const struct netlink *netlink);

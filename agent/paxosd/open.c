@@ -162,6 +162,7 @@ int open_kernel(void)
 {
 	struct netlink *const sockets[] = {
 		&netlinks.attached, &netlinks.space, &netlinks.heart, &netlinks.learn, &netlinks.consumer,
+		&netlinks.events,
 	};
 	unsigned int i;
 	int error;

@@ -11,6 +11,7 @@
  * @space: another, the disk thread's
  * @heart: another, the heart thread's
  * @learn: another, the transfer thread's
+ * @events: the transfer thread's, too; it only listens
  * @consumer: another, the snapshot thread's
  */
 struct netlinks {
@@ -18,6 +19,7 @@ struct netlinks {
 	struct netlink space;
 	struct netlink heart;
 	struct netlink learn;
+	struct netlink events;
 	struct netlink consumer;
 };
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Host 3 has missed more than the others' kernels hold, and copies it from their logs. */
 
+#include <stdlib.h>
 #include "scenario.h"
 
 #define RATE	(1 << 20)
@@ -100,5 +101,34 @@ SCENARIO(a_new_member_catches_up_under_full_load)
 	for (unsigned int seconds = 0; state(1, "voters") < 2; seconds++) {
 		CHECK(seconds < 60);
 		task_sleep(SECOND);
+	}
+}
+
+/* Copying what it has missed takes up to 100 ms. Nothing may wait for a timer on top of that. */
+SCENARIO(a_pause_of_its_disk_delays_its_clients_little_longer)
+{
+	static const unsigned int pauses[] = { 50, 50, 50, 200, 1500 };
+	struct process *load, *writer;
+	unsigned int copies, took;
+
+	found(3, "LogSize = 64\nWindow = 32\n");
+	for (unsigned int host = 1; host <= 3; host++) {
+		hosts[host].jitter = 5 * MICROSECOND;
+		hosts[host].disk->latency = MILLISECOND;
+		hosts[host].disk->steady = true;
+	}
+	for (unsigned int i = 0; i < sizeof(pauses) / sizeof(*pauses); i++) {
+		/* Sometimes the group has been quiet. */
+		task_sleep(draw(5 * SECOND));
+		copies = logged(3, "is behind at slot");
+		hosts[3].disk->frozen_until = world_now + pauses[i] * MILLISECOND;
+		load = command_start(NODE(1), "client import 32 10 100 150");
+		task_sleep(pauses[i] * MILLISECOND);
+		writer = command_start(NODE(3), "client timed 300");
+		CHECK(process_wait(writer, PATIENCE) && process_wait(load, PATIENCE));
+		took = atoi(writer->out.text);
+		narrate("after a pause of %u ms, a write took %u ms", pauses[i], took);
+		CHECK(!writer->status && logged(3, "is behind at slot") > copies);
+		CHECK(took < 160);
 	}
 }

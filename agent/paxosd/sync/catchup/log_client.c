@@ -33,6 +33,12 @@
 #define ROOM_MAX_MS	20
 #define TELL_NS		(60 * NS_PER_S)
 
+/* So many slots the kernels are sure to hold, and to have room for after a write. */
+static uint64_t few_slots(void)
+{
+	return (process.config.log_size ?: CONFIG_LOG_SIZE_DEFAULT) / 4;
+}
+
 /* Give the values to the kernel; try again until it has room. */
 static enum end hand_over(struct log_client *client)
 {
@@ -65,19 +71,23 @@ static enum end hand_over(struct log_client *client)
 struct handing {
 	struct log_client *client;
 	enum end end;
+	uint64_t count;
 };
 
+/* With too many values at once, hand_over() would pause ever longer while the disk keeps up. */
 static int hand_one(void *context, const struct record *record)
 {
 	struct handing *handing = context;
 	struct log_client *client = handing->client;
 
-	while (kernel_learn_add(&client->learn, record)) {
+	while (handing->count > few_slots() || kernel_learn_add(&client->learn, record)) {
 		handing->end = hand_over(client);
 		if (handing->end)
 			return -1;
 		kernel_learn_begin(&client->learn);
+		handing->count = 0;
 	}
+	handing->count++;
 	client->values++;
 	return 0;
 }
@@ -282,8 +292,6 @@ static enum end transfer_from(struct log_client *client,
 			      struct kernel_learn_state *state, bool begins)
 {
 	const uint8_t from = client->learn.from;
-	/* With so few slots to go, the kernels are sure to hold them. */
-	const uint64_t few = (process.config.log_size ?: CONFIG_LOG_SIZE_DEFAULT) / 4;
 	uint64_t got = 0, had;
 	enum end end;
 
@@ -304,7 +312,7 @@ static enum end transfer_from(struct log_client *client,
 		state->behind = false;
 	}
 	/* Under load, each round brings what was chosen during the one before. */
-	while (!end && (state->behind || got > few)) {
+	while (!end && (state->behind || got > few_slots())) {
 		had = client->values;
 		end = ask(client, state->commit + 1);
 		if (end ||
@@ -412,16 +420,29 @@ static bool is_stuck(struct log_client *client,
 }
 
 /*
- * A member that is behind is not quiet. Leave it to the heart thread to notice that,
- * if it looks as often as this one. True: the agent ends.
+ * Wait for the next look. The kernel says when this member falls behind, so in a quiet group
+ * none is due until then, or until the heart thread has noticed a change. True: the agent ends.
  */
-static bool rests(struct log_client *client)
+static bool rests(struct log_client *client, bool behind)
 {
-	if (!atomic_load(&replica.quiet) || atomic_load(&process.interval) > LOOK_MS ||
-	    atomic_load(&replica.snapshots.lacks))
-		return false;
-	client->pause = SOON_MS;
-	return quiet_wait(QUIET_TRANSFER, -1);
+	const bool quiet = atomic_load(&replica.quiet) &&
+			   atomic_load(&process.interval) <= LOOK_MS &&
+			   !atomic_load(&replica.snapshots.lacks);
+	struct pollfd wakers[] = {
+		{ .fd = netlink_fd(&netlinks.events), .events = POLLIN },
+		{ .fd = replica.stirred[QUIET_TRANSFER], .events = POLLIN },
+	};
+
+	/* No event cuts the pause after a failure short. */
+	if (behind)
+		return agent_sleep(client->pause);
+	if (agent_wait(wakers, 1 + quiet, quiet ? -1 : client->pause))
+		return true;
+	if (wakers[0].revents)
+		netlink_drain(&netlinks.events);
+	if (quiet || wakers[0].revents)
+		client->pause = SOON_MS;
+	return wakers[1].revents && quiet_wait(QUIET_TRANSFER, 0);
 }
 
 /* This member has caught up. Next time, those that have failed are asked last, but asked. */
@@ -437,12 +458,12 @@ static void start_over(struct log_client *client)
 
 static void loop(struct log_client *client)
 {
-	struct kernel_learn_state state;
+	struct kernel_learn_state state = { .behind = false };
 	bool begins;
 	enum end end;
 	uint8_t from;
 
-	while (!agent_sleep(client->pause)) {
+	while (!rests(client, state.behind)) {
 		client->pause = MIN(2 * client->pause, LOOK_MS);
 		if (kernel_learn_get(&netlinks.learn, process.config.group, &state))
 			continue;
@@ -450,8 +471,6 @@ static void loop(struct log_client *client)
 			return;
 		if (!state.behind) {
 			start_over(client);
-			if (rests(client))
-				return;
 			continue;
 		}
 		/* A member may return with an old disk, and a longer log. */
@@ -497,10 +516,12 @@ void *log_client_run(void *unused __attribute__((unused)))
 	for (i = 0; i < config->n_members; i++)
 		client.party.members |= 1ULL << (config->members[i].id - 1);
 	agent_lower_io_priority("transfer");
-	if (client.buffer)
-		loop(&client);
-	else
+	if (!client.buffer)
 		agent_fail("out of memory");
+	else if (netlink_listen(&netlinks.events))
+		agent_fail("%s", netlinks.events.error);
+	else
+		loop(&client);
 	free(client.buffer);
 	return NULL;
 }
