@@ -2,8 +2,8 @@
 /*
  * For LD_PRELOAD: each generic netlink socket becomes a connection to the Unix socket
  * $PAXOS_FAKE, where server.c listens. Only addresses and netlink's options need faking.
+ * A name that begins with @ is abstract, so each network namespace has its own.
  */
-#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -15,15 +15,10 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <linux/netlink.h>
+#include "real.h"
 
 #define FILES	65536
 #define PIECE	(128 << 10)	/* fits in the default buffer of a Unix socket */
-
-#define REAL(name) ({					\
-	static typeof(name) *real;			\
-							\
-	real = real ?: dlsym(RTLD_NEXT, #name);		\
-})
 
 static bool faked[FILES];
 /* Leads to $PAXOS_FAKE after the program has left root, even if its directory is private. */
@@ -57,6 +52,8 @@ int socket(int domain, int type, int protocol)
 	if (!path || !*path)
 		return -1;
 	snprintf(address.sun_path, sizeof(address.sun_path), "%s", *pinned ? pinned : path);
+	if (*address.sun_path == '@')
+		*address.sun_path = '\0';
 	fd = REAL(socket)(AF_UNIX, SOCK_SEQPACKET | (type & SOCK_CLOEXEC), 0);
 	if (fd < 0)
 		return -1;
