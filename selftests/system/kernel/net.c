@@ -20,6 +20,11 @@ int register_pernet_subsys(struct pernet_operations *operations)
 	return operations->init ? operations->init(&init_net) : 0;
 }
 
+int bpf_prog_create(struct sock_fprog_kern **to, struct sock_fprog_kern *program)
+{
+	return -EOPNOTSUPP;
+}
+
 void address_changed(uint32_t address)
 {
 	own.ifa_local = address;

@@ -71,7 +71,7 @@ int register_pernet_subsys(struct pernet_operations *operations);
 #define sock_net(sk)				((void)(sk), &init_net)
 #define dev_net					sock_net
 
-/* A filter is never attached, so no socket can be narrowed. */
+/* No filter can be made, so no socket can be narrowed, except in ../native. */
 struct sock_fprog_kern {
 	u16 len;
 	struct sock_filter *filter;
@@ -82,7 +82,8 @@ struct sk_filter {
 	struct sock_fprog_kern *prog;
 };
 
-#define bpf_prog_create(to, program)	((void)(program), -EOPNOTSUPP)
+int bpf_prog_create(struct sock_fprog_kern **to, struct sock_fprog_kern *program);
+
 #define bpf_prog_size(length)		(length)
 
 enum { SOCK_DEAD, SOCK_DONE, SOCK_FILTER_LOCKED };

@@ -98,7 +98,8 @@ int netlink_broadcast(struct sk_buff *skb, unsigned int group)
 	int result = -ESRCH;
 
 	for_each_socket(socket) {
-		if (!(socket->groups & BIT_ULL(group)))
+		/* The only filter that the modules make drops all multicast. */
+		if (!(socket->groups & BIT_ULL(group)) || socket->sk.sk_filter)
 			continue;
 		copy = alloc_skb_with_frags(0, skb->len, 0, NULL, GFP_ATOMIC);
 		if (!copy) {
