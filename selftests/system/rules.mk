@@ -103,6 +103,19 @@ $(B)/net/life: $(SYSTEM_GUEST) $(call fast,$(LINEAR_SOURCES) $(LIB))
 	$(call link,-ljansson -lsodium -lmnl $(call wrap,history_new_value history_call history_return \
 		ledger_write ledger_written ledger_compare lock_held lock_releasing))
 
+# One host's kernel as a process, for bench-native: see native/native.h. machine/library.c would
+# hide libc's sockets from it.
+SYSTEM_NATIVE_SOURCES := $(filter-out %/preload.c,$(wildcard $(SYSTEM)/native/*.c))
+SYSTEM_NATIVE := $(call system_objects,$(SYSTEM_NATIVE_SOURCES))
+$(SYSTEM_NATIVE): MORE_CFLAGS = $(SYSTEM_CFLAGS) $(CORE_INCLUDES)
+$(SYSTEM_B)/native: $(SYSTEM_NATIVE) $(filter-out %/library.o,$(SYSTEM_MACHINE)) $(SYSTEM_KERNEL) \
+		$(call system_objects,$(CORE_SOURCES) $(KV_SOURCES))
+	$(call link,$(SYSTEM_SANITIZE) -ldl -lsodium \
+		$(call wrap,$(shell sed -n 's/^DIVERT.[^,]*, \([a-z_]*\),.*/\1/p' $(SYSTEM_NATIVE_SOURCES))))
+$(call fast,$(SYSTEM)/native/preload): MORE_CFLAGS = $(SYSTEM_CFLAGS) -fPIC
+$(B)/fake/ports.so: $(call fast,$(SYSTEM)/native/preload)
+	$(call link,-shared)
+
 system: $(SYSTEM_B)/system $(SYSTEM_B)/scenarios
 check-system: system
 	@$(SYSTEM_B)/system --seed $(or $(SEED),$$(date +%s)000) --jobs $$(nproc) \
