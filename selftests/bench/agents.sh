@@ -7,6 +7,12 @@
 
 at() { local i=$1 && shift && nsenter "--net=/run/netns/bench$i" "$@"; }
 
+# serve HOST COMMAND...
+serve() {
+	nsenter "--net=/run/netns/bench$1" "${@:2}" >>/run/agents 2>&1 &
+	agents+=($!)
+}
+
 # await SECONDS COMMAND...: poll it.
 await() {
 	retry "$@" >/run/awaited 2>&1 && return 0

@@ -13,7 +13,7 @@
 #	loaded PAXOS ZOOKEEPER			memory after loading the nodes
 #	paxos TOTAL AGENTS GATEWAYS COMPACTED	after the last run, with as many nodes
 #	zookeeper TOTAL RSS PSS HEAP		likewise; HEAP: live after a full collection, or 0
-#	warm SECONDS STEADY JIT			STEADY: 0 if WARM-UP was too short; JIT: see sample_jit
+#	warm SECONDS STEADY JIT			see zookeeper/warm.sh
 #
 # setData and getData pick a random node, without a watch. Creates are persistent, and are
 # deleted after the run. The VM runs without --measure: the JVM would use AVX and fast string
@@ -25,6 +25,8 @@ rounds=$1 seconds=$2 busy=$3 nodes=$4 warm_up=$5
 . selftests/bench/compare.sh
 # shellcheck source-path=SCRIPTDIR source=zookeeper/ensemble.sh
 . selftests/bench/zookeeper/ensemble.sh
+# shellcheck source-path=SCRIPTDIR source=zookeeper/warm.sh
+. selftests/bench/zookeeper/warm.sh
 
 # ask WHO CLIENTS SECONDS ARGUMENT...: a single client asks the leader.
 ask() {
@@ -99,34 +101,7 @@ done
 load zookeeper
 echo "loaded $((ours - nothing)) $(($(memory) - ours))"
 
-# Sets jit to the compilers' percentage of the JVMs' CPU time since the last call.
-compiling=0 running=0
-sample_jit() {
-	local pid compiled=$compiling ran=$running
-	read -r compiling running < <(for pid in "${jvms[@]}"; do
-		cat "/proc/$pid/task"/*/stat 2>/run/gone || true
-	done | awk -F ') ' '{ split($2, f, " "); all += f[12] + f[13] }
-		/CompilerThre/ { jit += f[12] + f[13] } END { print jit + 0, all }')
-	jit=$((100 * (compiling - compiled) / (running - ran)))
-}
-
-# Warm: for three passes in a row, the compilers have taken less than a tenth of the time,
-# and no rate has been 5 % above its best.
-declare -A best
-start=$SECONDS flat=0
-sample_jit
-while [ $flat -lt 3 ] && [ $((SECONDS - start)) -lt "$warm_up" ]; do
-	ask zookeeper 64 10 set create get >/run/figures
-	sample_jit
-	flat=$((jit < 10 ? flat + 1 : 0)) rates=''
-	while read -r operation _ _ rate; do
-		rate=${rate%.*} rates+=" $operation $rate"
-		[ $((100 * rate)) -le $((105 * ${best[$operation]-0})) ] || flat=0
-		[ "$rate" -le "${best[$operation]-0}" ] || best[$operation]=$rate
-	done </run/figures
-	say "warming up the JVMs, $jit % compiling, per second:$rates"
-done
-echo "warm $((SECONDS - start)) $((flat == 3)) $jit"
+warm_up "$warm_up" ask zookeeper 64 10 set create get
 for pid in "${jvms[@]}"; do
 	await 10 taskset -apc 0,1 "$pid"
 done

@@ -10,16 +10,12 @@
 . selftests/bench/disks.sh
 # shellcheck source-path=SCRIPTDIR source=network.sh
 . selftests/bench/latency/network.sh
+# shellcheck source-path=SCRIPTDIR source=../etcd/members.sh
+. selftests/bench/etcd/members.sh
 
 modprobe paxos_kv
 umask 077
 members=()
-
-# serve HOST COMMAND...
-serve() {
-	nsenter "--net=/run/netns/bench$1" "${@:2}" >>/run/agents 2>&1 &
-	agents+=($!)
-}
 
 # afresh HOSTS ONE-WAY-DELAY
 afresh() {
@@ -86,16 +82,8 @@ gateway_start() {
 
 # etcd_start ONE-WAY-DELAY
 etcd_start() {
-	local i peers=n1=http://10.9.0.1:2380,n2=http://10.9.0.2:2380,n3=http://10.9.0.3:2380
 	afresh 3 "$1"
-	for i in 1 2 3; do
-		serve $i etcd --name "n$i" --data-dir "/mnt/$i/state" --initial-cluster $peers \
-			--initial-advertise-peer-urls "http://10.9.0.$i:2380" \
-			--listen-peer-urls "http://10.9.0.$i:2380" \
-			--advertise-client-urls http://127.0.0.1:2379 \
-			--listen-client-urls http://127.0.0.1:2379 \
-			--listen-client-http-urls http://127.0.0.1:2378 --log-level error
-	done
+	etcd_members state
 	sleep 4
 	leads=etcd_leads
 	await 60 find_leader

@@ -5,12 +5,12 @@
 
 # member DIRECTORY I NETWORK PORT JAVA...: run member I, whose peers are NETWORK.1 to NETWORK.3.
 # As in Debian's service, no option tunes the JVM. The long initLimit and syncLimit keep the
-# leader in place on a busy emulator.
+# leader in place on a busy emulator. All clients come from one address.
 member() {
 	mkdir "$1"
 	echo "$2" >"$1/myid"
 	printf '%s\n' tickTime=2000 initLimit=60 syncLimit=30 forceSync=yes "dataDir=$1" \
-		"clientPort=$4" clientPortAddress=127.0.0.1 admin.enableServer=false \
+		"clientPort=$4" clientPortAddress=127.0.0.1 admin.enableServer=false maxClientCnxns=0 \
 		"server.1=$3.1:2888:3888" "server.2=$3.2:2888:3888" "server.3=$3.3:2888:3888" \
 		>"$1.cfg"
 	exec "${@:5}" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \
