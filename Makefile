@@ -157,6 +157,7 @@ help:
 ##                   bench-consul: paxos-consul against Consul; needs micromamba;
 ##                   bench-latency: from every host, with delay, loss and short queues;
 ##                   bench-load: cost and fairness with many clients;
+##                   bench-native: writes at the speed of this machine, without a guest;
 ##                   bench-queue: a queue against beanstalkd;
 ##                   bench-volume: dm-paxos against dm-linear;
 ##                   bench-store: the store at a million keys
@@ -276,7 +277,7 @@ bench-failover:
 	@scripts/bench-failover
 bench-dlm:
 	@selftests/agent/dlm/bench
-bench-latency bench-load:
+bench-latency bench-load bench-native:
 	@scripts/$@
 bench-store:
 	@scripts/bench-store
@@ -376,4 +377,4 @@ clean:
 	list-unit check check-release check-lives check-extra check-chaos $(CHECKS) \
 	coverage demo demo-gfs2 demo-patroni \
 	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store \
-	bench-latency bench-load bench-queue bench-volume clean
+	bench-latency bench-load bench-native bench-queue bench-volume clean

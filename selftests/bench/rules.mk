@@ -19,9 +19,13 @@ $(B)/bench-consul: $(call fast,$(wildcard selftests/bench/consul/*.c) $(BENCH_CL
 
 # The load of bench-latency.
 $(call fast,selftests/bench/latency/%): MORE_CFLAGS = -Wno-unused-parameter -Iagent/lib
-$(B)/bench-latency: $(call fast,$(wildcard selftests/bench/latency/*.c) $(LIB) \
-		$(addprefix selftests/bench/,client/timing client/tally place samples))
+BENCH_LATENCY := $(call fast,$(wildcard selftests/bench/latency/*.c) $(LIB) \
+	$(addprefix selftests/bench/,client/timing client/tally place samples))
+$(B)/bench-latency: $(BENCH_LATENCY)
 	$(call link,-lmnl -lcpg)
+# The same without corosync, for bench-native.
+$(B)/bench-library: $(filter-out %/cpg.o,$(BENCH_LATENCY))
+	$(call link,-lmnl -Xlinker --defsym=cpg_operations=bare_operations)
 $(B)/bench-meter: $(call fast,$(addprefix selftests/bench/,load/meter client/tally place samples))
 	$(call link)
 
