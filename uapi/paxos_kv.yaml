@@ -55,6 +55,14 @@ definitions:
     value: 262143
   -
     type: const
+    name: txns-max
+    value: 32
+  -
+    type: const
+    name: txns-size
+    value: 1000
+  -
+    type: const
     name: nests-max
     value: 256
   -
@@ -490,6 +498,17 @@ attribute-sets:
         name: dead
         type: u64
         doc: How many dead letters a queue has.
+      -
+        name: next
+        type: u8
+        multi-attr: true
+        checks:
+          max: 1
+        doc: 1, before the items of each further transaction of a batch.
+      -
+        name: lead
+        type: u64
+        doc: How far the revision is above its slot.
   -
     name: item
     name-prefix: paxos-kv-a-item-
@@ -773,6 +792,7 @@ operations:
         reply:
           attributes:
             - revision
+            - lead
     -
       name: get
       doc: Read keys, all as of one revision.
@@ -863,6 +883,7 @@ operations:
             - period
             - live
             - full
+            - lead
     -
       name: leases
       doc: Dump all leases, or see one with the rest of its time.
@@ -1039,3 +1060,17 @@ operations:
         request:
           attributes:
             - group
+    -
+      name: txns
+      doc: A batch of independent transactions. Each is answered by a message of its own.
+      attribute-set: paxos-kv
+      do:
+        request:
+          attributes:
+            - group
+            - timeout
+            - item
+            - large
+            - long
+            - next
+        reply: *changed

@@ -4,17 +4,14 @@
 
 /* Tells the directories after replica/ what happens to a store: see struct kv_events. */
 
-/* paxos.ko calls this itself, so an entry costs no further indirect call. */
-static void event_apply(void *context, u64 slot, const void *bytes, u32 len)
+/* Apply an entry, or one transaction of a batch. False: the slot is done with. It may rest. */
+static bool event_revision(struct kv_replica *replica, u64 slot, const void *bytes, u32 len)
 {
-	struct kv_replica *replica = context;
 	struct kv_result result = { .status = KV_OK };
-	int err;
+	const int err = kv_replica_apply(replica, slot, bytes, len, &result);
 
-	mutex_lock(&replica->mutex);
-	err = kv_replica_apply(replica, slot, bytes, len, &result);
 	if (replica->error)
-		goto out;
+		return false;
 	if (!err && !result.status && (result.lease || result.type == KV_KEEP_ALL)) {
 		kv_reign_applied(replica, &result);
 		kv_renew_applied(replica, &result);
@@ -24,15 +21,26 @@ static void event_apply(void *context, u64 slot, const void *bytes, u32 len)
 	if (unlikely(replica->maintenance))
 		kv_fence_follow_mode(replica);
 	if (!err && result.deleted)
-		kv_held_applied(replica, slot);
+		kv_held_applied(replica);
 	if (!err)
 		kv_wake_applied(replica);
-	if (!list_empty(&replica->woken))
+	/* the events of a batch share an answer, too */
+	if (!list_empty(&replica->woken) && !replica->store->next_txn)
 		kv_watches_tell(replica);
 	/* all that may have rested */
 	if (!replica->error)
 		kv_history_applied(replica, &result);
-out:
+	return !err && replica->store->next_txn;
+}
+
+/* paxos.ko calls this itself, so an entry costs no further indirect call. */
+static void event_apply(void *context, u64 slot, const void *bytes, u32 len)
+{
+	struct kv_replica *replica = context;
+
+	mutex_lock(&replica->mutex);
+	while (event_revision(replica, slot, bytes, len))
+		;
 	mutex_unlock(&replica->mutex);
 }
 

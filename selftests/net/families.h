@@ -461,6 +461,8 @@ static const struct attribute paxos_kv_attributes[] = {
 	[PAXOS_KV_A_CLAIMED] = { "claimed", 8 },
 	[PAXOS_KV_A_DELAYED] = { "delayed", 8 },
 	[PAXOS_KV_A_DEAD] = { "dead", 8 },
+	[PAXOS_KV_A_NEXT] = { "next", 1, .max = 1 },
+	[PAXOS_KV_A_LEAD] = { "lead", 8 },
 };
 static const struct attribute_set paxos_kv_set = {
 	9, PAXOS_KV_A_MAX, paxos_kv_attributes
@@ -616,13 +618,21 @@ static const struct command paxos_kv_commands[] = {
 	{ "lend", PAXOS_KV_CMD_LEND, DO, {
 		PAXOS_KV_A_GROUP,
 	} },
+	{ "txns", PAXOS_KV_CMD_TXNS, DO | ANSWERS, {
+		PAXOS_KV_A_GROUP,
+		PAXOS_KV_A_TIMEOUT,
+		PAXOS_KV_A_ITEM,
+		PAXOS_KV_A_LARGE,
+		PAXOS_KV_A_LONG,
+		PAXOS_KV_A_NEXT,
+	} },
 };
 
 static const struct family families[] = {
 	{ 0, "paxos", &paxos_set, paxos_commands, 28, 0 },
-	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 23, 28 },
+	{ 1, "paxos_kv", &paxos_kv_set, paxos_kv_commands, 24, 28 },
 };
 
 #define FAMILIES 2
-#define COMMANDS 51
+#define COMMANDS 52
 #define ATTRIBUTE_SETS 10

@@ -79,7 +79,7 @@ two_have_the_next() {
 	asked 1 &&
 		row 1 '[0-9]+ +3 +hello again +latest$' &&
 		row 2 '[0-9]+ +3 +hello again +latest$' &&
-		row 3 '[0-9]+ +2 +hello +older, [0-9]+ slots behind$'
+		row 3 '[0-9]+ +2 +hello +older, [0-9]+ revisions behind$'
 }
 two_have_none() {
 	refused 1 'no such key' asked 1 &&

@@ -134,7 +134,7 @@ a_group_goes_in_the_middle_of_a_large_put() {
 # The scheduler decides, so once is enough. If they run in the system call, it is never.
 own_reads_overtaken() {
 	on 1 scale own "$MANY" | shown >"$work/own" &&
-		[ "$(grep -c '^overtook_.* [1-9]$' "$work/own")" -eq 2 ]
+		[ "$(grep -c '^overtook_.* [1-9]$' "$work/own")" -eq 3 ]
 }
 
 a_short_read_overtakes_long_ones_of_its_own_process() {

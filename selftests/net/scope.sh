@@ -26,6 +26,7 @@ every_command_is_listed_for_a_narrowed_socket() {
 
 no_attribute_leads_out_of_the_prefixes() { on 2 scoped keys; }
 the_leases_of_others_do_not_exist() { on 2 scoped leases; }
+a_batch_is_refused_whole_if_one_of_it_is() { on 2 scoped batch; }
 narrowing_again_only_takes_away() { on 1 scoped again; }
 a_narrowed_socket_hears_nothing_of_the_log() { on 1 scoped notices; }
 a_port_id_inherits_neither_answers_nor_a_scope() { on 1 scoped port; }
@@ -197,13 +198,14 @@ stalled() {
 	return "$code"
 }
 
-writes_under_way_count_against_their_own_prefix() {
+a_batch_counts_as_its_transactions_do() {
 	grants 1 '@3000 write big/' '@3000 write small/ 16K'
 	reload 1
 	lead 1
-	stalled ahead
+	stalled batches
 }
 
+writes_under_way_count_against_their_own_prefix() { stalled ahead; }
 requests_beyond_the_limit_wait_their_turn() { stalled line; }
 a_busy_user_leaves_room_in_the_log() { stalled share; }
 users_take_turns_at_the_limit_of_all() { stalled crowd; }
@@ -220,6 +222,7 @@ run_tests \
 	every_command_is_listed_for_a_narrowed_socket \
 	no_attribute_leads_out_of_the_prefixes \
 	the_leases_of_others_do_not_exist \
+	a_batch_is_refused_whole_if_one_of_it_is \
 	narrowing_again_only_takes_away \
 	a_narrowed_socket_hears_nothing_of_the_log \
 	a_port_id_inherits_neither_answers_nor_a_scope \
@@ -239,6 +242,7 @@ run_tests \
 	a_reload_that_changes_only_the_user_moves_the_grant \
 	a_socket_stays_narrowed_when_the_module_is_reloaded \
 	the_last_grant_can_be_taken_back_by_a_restart \
+	a_batch_counts_as_its_transactions_do \
 	writes_under_way_count_against_their_own_prefix \
 	requests_beyond_the_limit_wait_their_turn \
 	a_busy_user_leaves_room_in_the_log \

@@ -3,13 +3,13 @@
  * Tries what a scope allows and what it must not, in group 1. Each case ends with status 1
  * and its line if the kernel answers otherwise.
  *
- * usage: scoped commands|keys|leases|again|notices|port	as root
+ * usage: scoped commands|keys|leases|again|notices|port|batch	as root
  *        scoped refusals	as root; uids 1001 and 1003 have grants, but not for secret*
  *        scoped reload COMMAND	as root; COMMAND loads paxos_kv anew; uid 1001 is granted app/
  *        scoped callers|lent	as root; uid 1001 is granted app/, and 1002 is not
  *        scoped greedy		as a user who is granted app/; then it waits for a signal
  *        scoped reader		as a user who may only read app/
- *        scoped ahead|line|share|crowd COMMAND
+ *        scoped ahead|line|share|crowd|batches COMMAND
  *				as root; group 3000 is granted big/, and small/ with 16K.
  *				Nothing commits until COMMAND has run
  *        scoped revoked|deleted COMMAND	likewise; it ends the grants, or the group
@@ -46,6 +46,8 @@
 	item(IF, PAXOS_KV_TARGET_##target, PAXOS_KV_RELATION_EQUAL, key, value, number)
 /* A transaction, of the items that the arguments add. */
 #define TXN(socket, ...)	(TIMED(TXN), __VA_ARGS__, ask(socket))
+#define TXNS(socket, ...)	(TIMED(TXNS), __VA_ARGS__, ask(socket))
+#define NEXT			U8(NEXT, 1)
 #define GET(socket, ...)	(BEGIN(GET), __VA_ARGS__, ask(socket))
 
 static uint16_t kv, paxos;
@@ -328,6 +330,7 @@ static const struct rule {
 	{ &kv, PAXOS_KV_CMD_USAGE, false, NULL },
 	{ &kv, PAXOS_KV_CMD_QUOTA, false, NULL },
 	{ &kv, PAXOS_KV_CMD_LEND, false, NULL },
+	{ &kv, PAXOS_KV_CMD_TXNS, true, a_put },
 };
 
 /* Of a family: its nests in CTRL_ATTR_OPS or CTRL_ATTR_MCAST_GROUPS. */
@@ -902,6 +905,78 @@ static void ahead(void)
 	CHECK(!put(socket, "small/b", 0));
 }
 
+static void puts_together(const char *key, const char *value, unsigned int count)
+{
+	while (DO(PUT, key, value, 0), --count)
+		NEXT;
+}
+
+static void batch(void)
+{
+	struct mnl_socket *socket = narrow(plain(), "app/", 0);
+	const uint64_t own = grant(socket, 0), other = grant(root, 0);
+	char value[PAXOS_KV_TXNS_SIZE] = "";
+	struct nlattr *nest;
+
+	CHECK(!TXNS(socket, DO(PUT, "app/1", "", own), NEXT, DO(TOUCH, "app/none", "", 0), NEXT,
+		    DO(GET, "app/1", "", 0)) && !status() && got.count == 3 &&
+	      !strcmp(got.keys, "app/1 "));
+	/* Nothing of these is done. */
+	CHECK(TXNS(socket, DO(PUT, "app/2", "", 0), NEXT, DO(GET, "secret", "", 0)) == -EPERM);
+	CHECK(TXNS(socket, DO(PUT, "secret", "", 0), NEXT, DO(PUT, "app/2", "", 0)) == -EPERM);
+	CHECK(TXNS(socket, DO(PUT, "app/2", "", other), NEXT, DO(GET, "app/1", "", 0)) == -EBUSY);
+	CHECK(TXNS(socket, DO(PUT, "app/2", "", 0), NEXT) == -EPERM);
+	CHECK(TXNS(root, DO(PUT, "app/2", "", 0), NEXT, DO(ACK, "queue/q/claim/1", "", 0)) == -EINVAL);
+	CHECK(TXNS(root, puts_together("a", "", PAXOS_KV_TXNS_MAX + 1)) == -EMSGSIZE);
+	memset(value, 'v', sizeof(value) - 1);
+	CHECK(TXNS(root, puts_together("app/2", value, 1)) == -EMSGSIZE);
+	/* Without its padding, this item is shorter than it will be in the entry. */
+	value[958] = 0;
+	TIMED(TXNS);
+	DO(PUT, "app/2", value, 0);
+	nest = mnl_attr_nest_start(message, PAXOS_KV_A_ITEM);
+	U8(ITEM_SECTION, THEN);
+	U8(ITEM_WHAT, PAXOS_KV_OPERATION_CHECKPOINT);
+	mnl_attr_nest_end(message, nest);
+	nest->nla_len -= 3;
+	CHECK(ask(socket) == -EMSGSIZE);
+	value[PAXOS_KV_TXNS_SIZE / 2 - 30] = 0;
+	CHECK(TXNS(root, puts_together("app/2", value, 2)) == -EMSGSIZE);
+	CHECK(!GET(root, timed(), STR(KEY, "app/2")) && !*got.keys);
+	CHECK(!TXNS(root, puts_together("app/2", value + 1, 2)));
+	CHECK(!TXNS(root, puts_together("a", "", PAXOS_KV_TXNS_MAX)) &&
+	      got.count == PAXOS_KV_TXNS_MAX);
+}
+
+/* A batch counts as its transactions do: against quotas, and as turns. */
+static void batches(void)
+{
+	struct mnl_socket *socket = user(3001), *late = plain();
+	static char value[10000];
+
+	memset(value, 'v', sizeof(value) - 1);
+	TIMED(TXN);
+	DO(PUT, "small/c", value, 0);
+	post(socket);
+	/* There is room for 23 more. */
+	CHECK(TXNS(late, puts_together("small/d", "", 24)) == -ENOSPC);
+	TIMED(TXNS);
+	puts_together("small/d", "", 15);
+	post(socket);
+	CHECK(TXNS(late, puts_together("small/d", "", 15)) == -ENOSPC);
+	TIMED(TXNS);
+	puts_together("big/c", "", 24);
+	post(socket);
+	post(socket);
+	CHECK(is_silent(socket));
+	CHECK(TXN(late, U32(TIMEOUT, 1), DO(PUT, "big/late", "", 0)) == -EAGAIN &&
+	      strstr(got.text, "no turn"));
+	release();
+	await_puts(socket, 4);
+	CHECK(!TXNS(socket, puts_together("small/d", "", 15)) && !status());
+	CHECK(!TXNS(socket, DO(DELETE, "small/c", "", 0), NEXT, DO(DELETE, "small/d", "", 0)));
+}
+
 static void line(void)
 {
 	struct mnl_socket *socket = user(3001), *reads = plain(), *wrong = plain();
@@ -1065,7 +1140,7 @@ int main(int argc, char **argv)
 		{ "hoard", hoard }, { "ephemerals", ephemerals }, { "reader", reader },
 		{ "ahead", ahead }, { "line", line }, { "crowd", crowd }, { "share", share },
 		{ "revoked", revoked }, { "deleted", deleted }, { "refusals", refusals },
-		{ "lent", lent },
+		{ "lent", lent }, { "batch", batch }, { "batches", batches },
 	};
 	unsigned int i;
 

@@ -15,7 +15,9 @@
  * error comes last, after the answer.
  * linux/paxos.h says what -ENOBUFS means.
  *
- * A revision is a slot of the group's log. Every command names
+ * Each change has a revision of its own, which is higher than all before. It is the
+ * change's slot in the group's log, plus what batches have added so far. BARRIER and INFO
+ * give that as PAXOS_KV_A_LEAD: u64, unless it is 0. Every command names
  * PAXOS_KV_A_GROUP: u32. The first command makes this host hold the store: it
  * applies the log from the first slot on or, if the log no longer begins there,
  * from a snapshot on. -ENOENT: no such group; -ESTALE: there is no such
@@ -143,6 +145,19 @@
  *		the token. Deletes the item's keys, and ends the lease from CLAIM
  *	RELEASE: the same, but the item returns to its position, at once or after a
  *		delay, or becomes a dead letter. A dead letter returns with no deliveries
+ *
+ * PAXOS_KV_CMD_TXNS (scope): a batch of independent transactions, which share a slot and
+ *	a TIMEOUT. It is like TXN, but PAXOS_KV_A_NEXT: u8, 1, begins the items of another
+ *	transaction. Each has its own revision, status and outcome, in a message whose
+ *	sequence number is the command's plus its position, from 0. These messages share
+ *	datagrams of up to 64 KiB, and an ACK follows the last. One that would have to wait
+ *	for a compaction is NOT_CHOSEN. An error is about the whole batch. In both cases,
+ *	send the transactions one by one.
+ *
+ *	-EMSGSIZE: there are more than PAXOS_KV_TXNS_MAX, or their keys and values, with 10
+ *	bytes for each and 16 for each item, are over PAXOS_KV_TXNS_SIZE; -EINVAL: there is an
+ *	operation on a queue; -EOPNOTSUPP: the feature level is below 7; -EBUSY: this host
+ *	cannot tell whether a lease may be used
  *
  * PAXOS_KV_CMD_GRANT (scope): PAXOS_KV_A_TTL: u64, ms: begin a lease. If it is
  *	not kept for that long it ends, and its keys are deleted.
@@ -400,6 +415,8 @@
 #define PAXOS_KV_LONG_KEY_MAX	4352	/* 4 KiB and a prefix; with PAXOS_KV_A_LONG */
 #define PAXOS_KV_BULK_MAX	8388608	/* of a transaction with PAXOS_KV_A_BULK */
 #define PAXOS_KV_BULK_ITEMS_MAX	262143	/* in one of its sections */
+#define PAXOS_KV_TXNS_MAX	32	/* in a batch */
+#define PAXOS_KV_TXNS_SIZE	1000	/* of a batch, so that it overtakes bulk data */
 #define PAXOS_KV_NESTS_MAX	256	/* bits of PAXOS_KV_A_HELD */
 /*
  * This flag is in the ids of leases that were chosen with GRANT, and only there:
@@ -588,6 +605,8 @@ enum paxos_kv_attr {
 	PAXOS_KV_A_CLAIMED,
 	PAXOS_KV_A_DELAYED,
 	PAXOS_KV_A_DEAD,
+	PAXOS_KV_A_NEXT,
+	PAXOS_KV_A_LEAD,
 	__PAXOS_KV_A_MAX
 };
 
@@ -680,6 +699,7 @@ enum paxos_kv_cmd {
 	PAXOS_KV_CMD_USAGE,
 	PAXOS_KV_CMD_QUOTA,
 	PAXOS_KV_CMD_LEND,
+	PAXOS_KV_CMD_TXNS,
 	__PAXOS_KV_CMD_MAX
 };
 

@@ -5,7 +5,7 @@
 /*
  * The interface for kernel subsystems to the store of paxos_kv.ko. It is the
  * store of the netlink family "paxos_kv"; uapi/linux/paxos_kv.h explains the
- * words section, target, relation, operation and status. A revision is a slot.
+ * words section, target, relation, operation, status and revision.
  *
  * What always holds:
  *

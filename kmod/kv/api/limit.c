@@ -15,7 +15,8 @@
  */
 int paxos_kv_info(struct paxos_kv *kv, struct paxos_kv_info *info)
 {
-	int err = kv_info(kv->replica, info);
+	u64 lead;
+	int err = kv_info(kv->replica, info, &lead);
 
 	return err == -ESTALE ? -ENOTRECOVERABLE : err;
 }

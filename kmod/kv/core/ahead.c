@@ -22,7 +22,7 @@ static bool lease_claims(const struct kv_lease *lease)
 static bool lease_certain(const struct kv_store *store,
 			  const struct kv_lease *lease)
 {
-	return lease && lease->doubt <= store->applied && !lease_claims(lease);
+	return lease && lease->doubt <= kv_slot(store) && !lease_claims(lease);
 }
 
 /*
@@ -36,13 +36,19 @@ static void ahead_doubt(struct kv_store *store, u64 slot, struct kv_lease *lease
 		lease->doubt = max(lease->doubt, slot);
 }
 
+/* The revision in which @lease was last renewed, or at most that in which it will be. */
+static u64 ahead_renewed(const struct kv_store *store, const struct kv_lease *lease)
+{
+	return lease->ahead > kv_slot(store) ? lease->ahead + store->lead : lease->renewed;
+}
+
 static void ahead_revoke(struct kv_store *store, u64 slot,
 			 const struct kv_entry *entry)
 {
 	struct kv_lease *lease = kv_lease_find(store, entry->number);
 
 	if (!lease_certain(store, lease) || !entry->only ||
-	    entry->only >= max(lease->renewed, lease->ahead))
+	    entry->only >= ahead_renewed(store, lease))
 		ahead_doubt(store, slot, lease);
 }
 
@@ -61,7 +67,7 @@ static bool ahead_keep(struct kv_store *store, u64 slot, u64 id)
 /**
  * kv_ahead() - look at a value that was chosen, but not applied yet
  * @store: may be resting in kv_apply()
- * @slot: of the next value after both @store->applied and @store->ahead. That may
+ * @slot: of the next value after both kv_slot() and @store->ahead. That may
  *        be the one which is being applied
  * @bytes: the value, or its first KV_KEEPS_SIZE bytes
  * @len: of the whole value
@@ -124,7 +130,7 @@ static void foresee_claims(struct kv_store *store, u64 slot, const struct kv_ent
 /**
  * kv_foresee() - look at a value that may be chosen, for kv_lease_lasts()
  * @store: may be resting in kv_apply()
- * @slot: of the next value after both @store->applied and @store->foreseen
+ * @slot: of the next value after both kv_slot() and @store->foreseen
  * @bytes: the value, or its first KV_KEEPS_SIZE bytes
  * @len: of the whole value
  */
@@ -137,7 +143,7 @@ void kv_foresee(struct kv_store *store, u64 slot, const void *bytes, u32 len)
 	if (len < sizeof(header) || !kv_entry_ours(bytes, len))
 		return;
 	memcpy(&header, bytes, sizeof(header));
-	if (header.type == KV_TXN && header.version < KV_VERSION_QUEUES)
+	if (header.type == KV_TXNS || (header.type == KV_TXN && header.version < KV_VERSION_QUEUES))
 		return;
 	if (len > KV_KEEPS_SIZE || header.type == KV_FRAGMENT)
 		store->unseen = max(store->unseen, slot);
@@ -152,6 +158,6 @@ void kv_foresee(struct kv_store *store, u64 slot, const void *bytes, u32 len)
 /* Is it certain that no value which kv_foresee() has seen ends or shortens @lease? */
 bool kv_lease_lasts(const struct kv_store *store, const struct kv_lease *lease)
 {
-	return lease->doubt <= store->applied &&
-	       (store->unseen <= store->applied || !lease_claims(lease));
+	return lease->doubt <= kv_slot(store) &&
+	       (store->unseen <= kv_slot(store) || !lease_claims(lease));
 }

@@ -8,7 +8,7 @@
 /*
  * An entry is applied completely or not at all. Operations take effect one by
  * one, so that a later one sees what an earlier one did. If one fails,
- * apply_undo() removes the versions of this slot again. After a KV_REQUIRE that
+ * apply_undo() removes the versions of this revision again. After a KV_REQUIRE that
  * fails, it removes only those since the last KV_CHECKPOINT.
  */
 
@@ -60,7 +60,7 @@ static int apply_version(struct change *change, struct kv_key *key,
 {
 	struct kv_version *version;
 
-	pair->mod = change->slot;
+	pair->mod = change->revision;
 	pair->sub = change->sub;
 	version = kv_version_make(change->store, key, pair, extra);
 	if (!version)
@@ -83,7 +83,7 @@ int kv_change_put(struct change *change, const struct kv_item *item, u64 create)
 		.key_len = item->key_len,
 		.value = item->value,
 		.value_len = item->value_len,
-		.create = create ?: old ? old->create : change->slot,
+		.create = create ?: old ? old->create : change->revision,
 		.version = old ? old->version + 1 : 1,
 		.lease = item->number,
 	};
@@ -137,7 +137,7 @@ static int apply_notify(struct change *change, const struct kv_version *from)
 	struct kv_pair new = {
 		.key = name.bytes,
 		.key_len = name.len,
-		.create = old ? old->create : change->slot,
+		.create = old ? old->create : change->revision,
 		.version = old ? old->version + 1 : 1,
 	};
 
@@ -181,7 +181,7 @@ static int apply_keys(struct change *change, const struct kv_item *item)
 			.end_len = item->value_len,
 			.reach = range ? KV_REACH_BELOW : KV_REACH_PREFIX,
 		},
-		.revision = change->slot,
+		.revision = change->revision,
 		.passes = kv_walk_absent,
 	};
 	struct kv_key *key;
@@ -210,7 +210,7 @@ static u8 readable(const struct change *change, u64 revision)
 	const struct kv_store *store = change->store;
 	bool unused = !store->compacted && kv_history_seek(store, 0, 0) == change->first;
 
-	return revision > (unused ? change->slot - 1 : store->applied) ? KV_FUTURE :
+	return revision > (unused ? change->revision - 1 : store->applied) ? KV_FUTURE :
 	       revision < store->compacted ? KV_COMPACTED : KV_OK;
 }
 
@@ -429,11 +429,11 @@ static int apply_joined(struct change *change, const struct kv_entry *last)
 	return err;
 }
 
-/* Without an id in the entry, it is the slot, which no lease can have. */
+/* Without an id in the entry, it is the revision, which no lease can have. */
 static int lease_grant(struct change *change, const struct kv_entry *entry)
 {
 	struct kv_store *store = change->store;
-	u64 id = entry->only ?: change->slot;
+	u64 id = entry->only ?: change->revision;
 	struct kv_lease *lease;
 
 	change->reserves = entry->reserves;
@@ -441,10 +441,10 @@ static int lease_grant(struct change *change, const struct kv_entry *entry)
 		return apply_refuse(change, KV_EXISTS);
 	if (!apply_fits(change, KV_COST, NULL, 0))
 		return apply_refuse(change, KV_NO_SPACE);
-	lease = kv_lease_add(store, id, entry->number, change->slot);
+	lease = kv_lease_add(store, id, entry->number, change->revision);
 	if (!lease)
 		return -ENOMEM;
-	kv_lease_renew(store, lease, change->slot, lease->ttl);
+	kv_lease_renew(store, lease, change->revision, lease->ttl);
 	change->result->lease = id;
 	return 0;
 }
@@ -458,7 +458,7 @@ static int lease_keep(struct change *change, const struct kv_entry *entry)
 		return apply_refuse(change, KV_NO_LEASE);
 	if (entry->type == KV_RETIME && entry->ttl <= lease->ttl && lease->renewed != entry->only)
 		return apply_refuse(change, KV_RENEWED);
-	kv_lease_renew(change->store, lease, change->slot,
+	kv_lease_renew(change->store, lease, change->revision,
 		       entry->type == KV_RETIME ? entry->ttl : lease->ttl);
 	change->result->lease = lease->id;
 	return 0;
@@ -472,7 +472,7 @@ static void leases_keep(struct change *change, const struct kv_entry *entry)
 	for (i = 0; i < entry->number; i++) {
 		lease = kv_lease_find(change->store, kv_entry_lease(entry, i));
 		if (lease)
-			kv_lease_renew(change->store, lease, change->slot, lease->ttl);
+			kv_lease_renew(change->store, lease, change->revision, lease->ttl);
 	}
 	change->steps += entry->number;
 }
@@ -486,7 +486,7 @@ static void leases_keep_all(struct change *change)
 
 	for (lease = kv_lease_after(store, 0); lease; lease = kv_lease_next(lease)) {
 		if (!kv_lease_inherited(lease, start))
-			kv_lease_renew(store, lease, change->slot, lease->ttl);
+			kv_lease_renew(store, lease, change->revision, lease->ttl);
 		kv_step(store, &change->steps, 1);
 	}
 }
@@ -537,7 +537,7 @@ static int apply_compact(struct change *change, u64 revision, bool below)
 {
 	struct kv_store *store = change->store;
 
-	if (revision >= change->slot)
+	if (revision >= change->revision)
 		return apply_refuse(change, KV_FUTURE);
 	if (revision <= store->compacted)
 		return apply_refuse(change, KV_COMPACTED);
@@ -559,11 +559,27 @@ static int apply_limit(struct change *change, u64 bytes, enum kv_limit how)
 	return 0;
 }
 
+static int apply_batched(struct change *change, const struct kv_entry *batch)
+{
+	struct kv_store *store = change->store;
+	struct kv_entry txn;
+
+	if (!store->next_txn)
+		kv_prefetch(store, batch);
+	change->result->type = KV_TXN;
+	change->next_txn = store->next_txn;
+	if (kv_entry_batched(batch, &change->next_txn, &txn))
+		return apply_refuse(change, KV_MALFORMED);
+	return apply_transaction(change, &txn);
+}
+
 static int change_by(struct change *change, const struct kv_entry *entry)
 {
 	switch (entry->type) {
 	case KV_TXN:
 		return apply_transaction(change, entry);
+	case KV_TXNS:
+		return apply_batched(change, entry);
 	case KV_GRANT:
 		return lease_grant(change, entry);
 	case KV_KEEP:
@@ -637,12 +653,14 @@ static int apply_entry(struct change *change, const void *bytes, u32 len)
 }
 
 /**
- * kv_apply() - apply the next value of the log
- * @store: gets the state after @slot; it may rest
+ * kv_apply() - apply the next value of the log, or the next transaction of a batch
+ * @store: gets the state after that; it may rest
  * @slot: slot of the value, above the last one that was applied
  * @bytes: the value, even if it is not for the store
  * @len: length of @bytes
  * @result: filled in, except for @found and @context, which the caller sets
+ *
+ * While @store->next_txn is not 0, call this again with the same value.
  *
  * Return: 0: applied, and @result says what it did. Otherwise nothing is
  * changed: -ENOMEM: kv_reclaim() and try again, the slot must not be skipped; -ESTALE:
@@ -656,6 +674,7 @@ int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 		.store = store,
 		.result = result,
 		.slot = slot,
+		.revision = slot + store->lead + !!store->next_txn,
 	};
 	int err = 0;
 
@@ -663,7 +682,8 @@ int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 		.found = result->found,
 		.context = result->context,
 	};
-	if (slot <= store->applied || slot > KV_COUNT_MAX)
+	if (slot > KV_COUNT_MAX || change.revision <= store->applied ||
+	    change.revision > (store->next_txn ? store->applied + 1 : KV_COUNT_MAX))
 		return -ESTALE;
 	/* many short entries rest as one long one does, but between themselves */
 	kv_step(store, &store->steps, 1);
@@ -680,6 +700,8 @@ int kv_apply(struct kv_store *store, u64 slot, const void *bytes, u32 len,
 		return err;
 	if (store->n_fragments)
 		kv_fragments_expire(store, slot);
-	store->applied = slot;
+	store->lead = change.revision - slot;
+	store->applied = change.revision;
+	store->next_txn = change.next_txn;
 	return 0;
 }

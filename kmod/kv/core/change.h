@@ -9,6 +9,8 @@
  * @store: changes
  * @result: so far
  * @slot: of the entry
+ * @revision: that it makes
+ * @next_txn: for &kv_store.next_txn
  * @first: the first version that it has made
  * @ended: the lease that it ends, if no key of that is left
  * @granted: the lease that a transaction has begun, on the same terms
@@ -29,6 +31,8 @@ struct change {
 	struct kv_store *store;
 	struct kv_result *result;
 	u64 slot;
+	u64 revision;
+	u32 next_txn;
 	struct kv_version *first;
 	struct kv_lease *ended;
 	struct kv_lease *granted;

@@ -77,5 +77,7 @@ u64 kv_digest(const struct kv_store *store)
 	hash = paxos_fold(hash, store->sum, store->limit);
 	hash = paxos_fold(hash, store->compacted, store->compacted ? store->watched : 0);
 	hash = paxos_fold(hash, kv_history_auto(store) ? 0 : store->history_kept, 0);
+	if (store->lead)
+		hash = paxos_fold(hash, store->lead, 0);
 	return hash_end(hash) ?: 1;
 }

@@ -418,6 +418,11 @@ static int decode_body(const u8 *at, const u8 *end, struct kv_entry *entry,
 		return decode_keeps(at, end, entry);
 	case KV_FRAGMENT:
 		return decode_fragment(at, end, entry);
+	case KV_TXNS:
+		entry->version = KV_VERSION_BATCHES;
+		entry->items = at;
+		entry->number = end - at;
+		return 0;
 	default:
 		return decode_numbers(at, end, entry);
 	}
@@ -481,6 +486,64 @@ int kv_entry_decode_joined(const void *bytes, u32 len, struct kv_entry *entry,
 	if (!kv_entry_ours(bytes, len))
 		return -EINVAL;
 	return err ?: entry->type == KV_TXN ? 0 : -EINVAL;
+}
+
+/* The bytes of the transaction that begins @at that offset in @batch. False: they exceed it. */
+static bool batched_bytes(const struct kv_entry *batch, u32 at, const u8 **from, u32 *end)
+{
+	__le16 len;
+
+	if (batch->number - at < sizeof(len))
+		return false;
+	memcpy(&len, batch->items + at, sizeof(len));
+	*from = batch->items + at + sizeof(len);
+	*end = at + sizeof(len) + le16_to_cpu(len);
+	return *end <= batch->number;
+}
+
+/**
+ * kv_entry_batched() - check and decode a transaction of a batch
+ * @batch: from kv_entry_decode()
+ * @at: 0 for the first one. It is set for the next one, or to 0 after the last
+ * @txn: filled in
+ *
+ * Return: 0; -EINVAL: this one is malformed.
+ */
+int kv_entry_batched(const struct kv_entry *batch, u32 *at, struct kv_entry *txn)
+{
+	const u8 *from;
+	u32 end;
+
+	*txn = (struct kv_entry){ .type = KV_TXN };
+	if (!batched_bytes(batch, *at, &from, &end)) {
+		*at = 0;
+		return -EINVAL;
+	}
+	*at = end < batch->number ? end : 0;
+	return decode_txn(from, batch->items + end, txn, NULL) ?:
+	       txn->version >= KV_VERSION_QUEUES ? -EINVAL : 0;
+}
+
+/*
+ * Only a hint: the key of the first @item of the transaction @at, which may be malformed.
+ * Returns where the next one is, as kv_entry_batched() does.
+ */
+u32 kv_batched_key(const struct kv_entry *batch, u32 at, struct kv_item *item)
+{
+	const u8 *from;
+	long room;
+	u32 end;
+
+	item->key_len = 0;
+	if (!batched_bytes(batch, at, &from, &end))
+		return 0;
+	from += sizeof(struct kv_counts);
+	room = batch->items + end - from - (long)sizeof(struct kv_wire_item);
+	if (room > 0) {
+		item_read(from, false, item);
+		item->key_len = min_t(long, item->key_len, room);
+	}
+	return end < batch->number ? end : 0;
 }
 
 /* Is this entry a fragment, but not the last one of its transaction? */
@@ -697,6 +760,24 @@ void kv_entry_extend(struct kv_writer *writer, const void *bytes, u32 len)
 	value_len = cpu_to_le32(item.value_len);
 	memcpy(at + offsetof(struct kv_wire_item, value_len), &value_len,
 	       sizeof(value_len));
+}
+
+/* Begin a batch; kv_entry_append() follows. */
+void kv_entry_batch(struct kv_writer *writer)
+{
+	write_header(writer, KV_TXNS, KV_VERSION_BATCHES);
+}
+
+/* Add all of @txn to a batch. The error is -EINVAL if it has an operation on a queue. */
+void kv_entry_append(struct kv_writer *writer, const struct kv_writer *txn)
+{
+	const u32 len = txn->len - sizeof(struct kv_header);
+	const __le16 wire = cpu_to_le16(len);
+
+	if (txn->version >= KV_VERSION_QUEUES)
+		writer->err = -EINVAL;
+	write_bytes(writer, &wire, sizeof(wire));
+	write_bytes(writer, txn->bytes + sizeof(struct kv_header), len);
 }
 
 /* Let the entry use @reserves, if it is of a type that takes room. */

@@ -13,6 +13,8 @@
  *						and "else" operations
  *		| header, leases		keeps
  *		| header, numbers, bytes	fragment
+ *		| header, batched...		batch
+ *	batched	= 16-bit length, counts, items
  *	item	= fixed part, key, value
  *
  * A value without the magic belongs to somebody else. An entry of a later
@@ -32,6 +34,10 @@
  * into fragments. These have the same instance and seq. The store holds them until
  * the last one comes, and applies the whole transaction in the slot of that one.
  * The others may come in any order, and with any entries in between.
+ *
+ * The transactions of a batch are independent. Each is applied as if it were the next entry,
+ * with its own revision and status. One with an operation on a queue is malformed, so a
+ * batch neither begins nor ends a lease. So is the rest of a batch, if a length exceeds that.
  */
 
 #include <linux/types.h>
@@ -40,8 +46,10 @@
 #define KV_VERSION	7		/* the highest that is known */
 #define KV_VERSION_QUEUES 6		/* of KV_CLAIM, KV_ACK and KV_RELEASE */
 #define KV_VERSION_REIGNS 7		/* of KV_KEEP_ALL */
+#define KV_VERSION_BATCHES 7		/* of KV_TXNS */
 #define KV_RESERVES	2		/* see kv_ceiling() */
 #define KV_ENTRY_MAX	32768		/* PAXOS_VALUE_MAX */
+#define KV_SMALL_MAX	1024		/* PAXOS_SMALL */
 #define KV_TXN_MAX	1638400		/* of all fragments together */
 #define KV_BULK_MAX	8388608		/* the same in version 5 */
 #define KV_VALUE_MAX	1572864
@@ -64,15 +72,15 @@
 #define KV_HISTORY_AUTO	0x7ffffffffffffffeULL	/* as much as there is room for */
 /*
  * Flag: the lease's id was chosen by whoever asked for it. Without it the id is
- * the slot of the grant, and no slot gets that high. So an id of a slot never
+ * the revision of the grant, and none gets that high. So such an id never
  * comes back, and whoever lost such a lease cannot take a later one for it. An
  * id that was chosen can come back after its lease has ended.
  */
 #define KV_LEASE_CHOSEN	0x8000000000000000ULL
-#define KV_LEASE_NEVER	0x7fffffffffffffffULL	/* not chosen, and above any slot */
+#define KV_LEASE_NEVER	0x7fffffffffffffffULL	/* not chosen, and above any revision */
 
 /*
- * A grant without "only" makes the slot the lease's id; otherwise "only" is the
+ * A grant without "only" makes the revision the lease's id; otherwise "only" is the
  * id, and has KV_LEASE_CHOSEN (version 2). After KV_COMPACT_BELOW a watch can
  * begin in that revision itself, after KV_COMPACT in the next one. KV_RETIME is a
  * keep that also sets the ttl. Unless it makes the ttl longer, it must name the last
@@ -82,7 +90,7 @@ enum kv_type {
 	KV_TXN = 1,
 	KV_GRANT,	/* number: ttl in ms; only: 0, or the lease's id */
 	KV_KEEP,	/* number: lease */
-	KV_REVOKE,	/* number: lease; only: if last renewed in that slot */
+	KV_REVOKE,	/* number: lease; only: if last renewed in that revision */
 	KV_COMPACT,	/* number: revision; forget what was replaced by then */
 	KV_LIMIT,	/* number: bytes; only: enum kv_limit */
 	KV_HISTORY,	/* number: revisions to keep, or ms; 0: the default */
@@ -91,6 +99,7 @@ enum kv_type {
 	KV_KEEPS,	/* 2 or more leases; keeps those that exist (version 4) */
 	KV_FRAGMENT,	/* number: bytes of all; only: which, from 0 (version 4) */
 	KV_KEEP_ALL,	/* number: its proposer's reign; spares inherited ones (version 7) */
+	KV_TXNS,	/* a batch of transactions (version 7) */
 	KV_TYPES,
 };
 
@@ -251,7 +260,8 @@ static inline bool kv_item_attaches(const struct kv_item *item)
  * @ttl: of KV_RETIME, or of the lease that a transaction may begin
  * @count: number of items in each section of a transaction
  * @items: the first item, for kv_entry_items(); the @number leases of KV_KEEPS,
- *         for kv_entry_lease(); or the bytes of a fragment
+ *         for kv_entry_lease(); the @number bytes of a batch, for kv_entry_batched();
+ *         or the bytes of a fragment
  */
 struct kv_entry {
 	u8 version;
@@ -293,6 +303,8 @@ u8 kv_entry_level(const void *bytes, u32 len);
 int kv_entry_decode(const void *bytes, u32 len, struct kv_entry *entry);
 int kv_entry_decode_joined(const void *bytes, u32 len, struct kv_entry *entry,
 			   const struct kv_pace *pace);
+int kv_entry_batched(const struct kv_entry *batch, u32 *at, struct kv_entry *txn);
+u32 kv_batched_key(const struct kv_entry *batch, u32 at, struct kv_item *item);
 u64 kv_entry_lease(const struct kv_entry *entry, u32 i);
 bool kv_entry_partial(const void *bytes, u32 len);
 
@@ -310,6 +322,7 @@ static inline u32 kv_fragment_last(u32 len)
 /**
  * struct kv_writer - an entry that is being written
  * @bytes: buffer of the caller, with KV_ENTRY_MAX bytes
+ * @small: set by the caller: it has KV_SMALL_MAX bytes instead
  * @large: set by the caller: it has up to KV_TXN_MAX bytes instead, and a section
  *         may have more than KV_ITEMS_FEW items
  * @bulk: set by the caller, with @large: KV_BULK_MAX and KV_BULK_ITEMS_MAX apply
@@ -331,6 +344,7 @@ struct kv_writer {
 	u16 compares;
 	u16 nests;
 	bool compared;
+	bool small;
 	bool large;
 	bool bulk;
 	bool long_keys;
@@ -342,7 +356,9 @@ struct kv_writer {
 /* How many bytes the entry of @writer may have. */
 static inline u32 kv_writer_room(const struct kv_writer *writer)
 {
-	return !writer->large ? KV_ENTRY_MAX : writer->bulk ? KV_BULK_MAX : KV_TXN_MAX;
+	if (writer->large)
+		return writer->bulk ? KV_BULK_MAX : KV_TXN_MAX;
+	return writer->small ? KV_SMALL_MAX : KV_ENTRY_MAX;
 }
 
 void kv_entry_numbers(struct kv_writer *writer, enum kv_type type, u64 number,
@@ -355,6 +371,8 @@ void kv_entry_txn(struct kv_writer *writer);
 void kv_entry_item(struct kv_writer *writer, enum kv_section section,
 		   const struct kv_item *item);
 void kv_entry_extend(struct kv_writer *writer, const void *bytes, u32 len);
+void kv_entry_batch(struct kv_writer *writer);
+void kv_entry_append(struct kv_writer *writer, const struct kv_writer *txn);
 void kv_entry_reserves(struct kv_writer *writer, u8 reserves);
 void kv_entry_sign(struct kv_writer *writer, u64 instance, u64 seq);
 

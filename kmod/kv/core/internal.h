@@ -232,7 +232,7 @@ kv_version_add(struct kv_store *store, struct kv_key *key, const struct kv_pair 
 /* lease.c */
 struct kv_lease *kv_lease_add(struct kv_store *store, u64 id, u64 ttl,
 			      u64 renewed);
-void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 slot, u64 ttl);
+void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 revision, u64 ttl);
 void kv_lease_drop(struct kv_store *store, struct kv_lease *lease);
 void kv_leases_clear(struct kv_store *store);
 
@@ -318,5 +318,8 @@ bool kv_fragments_join(struct kv_store *store, const struct kv_entry *last, u8 *
 		       u32 *steps);
 void kv_fragments_drop(struct kv_store *store, const struct kv_entry *last);
 void kv_fragments_expire(struct kv_store *store, u64 slot);
+
+/* prefetch.c */
+void kv_prefetch(const struct kv_store *store, const struct kv_entry *batch);
 
 #endif

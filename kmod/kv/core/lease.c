@@ -46,11 +46,11 @@ struct kv_lease *kv_lease_add(struct kv_store *store, u64 id, u64 ttl,
 	return lease;
 }
 
-/* The entry in @slot grants or keeps @lease, for @ttl. */
-void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 slot, u64 ttl)
+/* The entry of @revision grants or keeps @lease, for @ttl. */
+void kv_lease_renew(struct kv_store *store, struct kv_lease *lease, u64 revision, u64 ttl)
 {
 	store->sum -= kv_lease_hash(lease);
-	lease->renewed = slot;
+	lease->renewed = revision;
 	lease->ttl = ttl;
 	store->sum += kv_lease_hash(lease);
 	if (store->renew)

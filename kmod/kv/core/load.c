@@ -19,6 +19,7 @@
  * @sub: its place within @revision
  * @lease: id of the last lease
  * @version: of the snapshot
+ * @last: kind of the last record, or 0
  */
 struct loader {
 	struct kv_store *store;
@@ -36,6 +37,7 @@ struct loader {
 	u64 sub;
 	u64 lease;
 	u32 version;
+	u8 last;
 };
 
 static int load_head(struct loader *loader, const u64 *number)
@@ -175,6 +177,9 @@ static int load_one(struct loader *loader, u8 what, const u64 *number,
 	switch (what) {
 	case SAVED_HEAD:
 		return load_head(loader, number);
+	case SAVED_LEAD:
+		loader->store->lead = number[0];
+		return number[0] < loader->store->applied ? 0 : -EINVAL;
 	case SAVED_LEASE:
 		return load_lease(loader, number);
 	case SAVED_FRAGMENT:
@@ -187,13 +192,22 @@ static int load_one(struct loader *loader, u8 what, const u64 *number,
 	return -EINVAL;
 }
 
+/* The head and the lead have their places. */
+static bool load_in_turn(const struct loader *loader, u8 what)
+{
+	if (!loader->last)
+		return what == SAVED_HEAD;
+	if (loader->last == SAVED_HEAD && loader->version > 5)
+		return what == SAVED_LEAD;
+	return what != SAVED_HEAD && what != SAVED_LEAD;
+}
+
 /* Load one record. Returns 1 after the last one. */
-static int load_record(struct loader *loader, bool first)
+static int load_record(struct loader *loader)
 {
 	u64 number[SAVED_NUMBERS];
 	struct wire_saved wire;
 	u32 value_len;
-	bool head;
 	u16 key_len;
 	int i, err;
 
@@ -204,12 +218,12 @@ static int load_record(struct loader *loader, bool first)
 	value_len = le32_to_cpu(wire.value_len);
 	for (i = 0; i < SAVED_NUMBERS; i++)
 		number[i] = le64_to_cpu(wire.number[i]);
-	head = wire.what == SAVED_HEAD;
-	if (wire.zero || head != first ||
+	if (wire.zero || !load_in_turn(loader, wire.what) ||
 	    key_len > loader->key_max || value_len > loader->value_max ||
 	    (wire.what != SAVED_VERSION &&
 	     (key_len || (value_len && wire.what != SAVED_FRAGMENT))))
 		return -EINVAL;
+	loader->last = wire.what;
 	if (key_len || value_len)
 		err = loader->read(loader->context, loader->room,
 				   key_len + value_len);
@@ -231,7 +245,7 @@ static int load_record(struct loader *loader, bool first)
  * @context: for @read and @again
  *
  * Return: 0; -EINVAL: damaged; -EPROTO: of another version; -ENOMEM; or the
- * error of @read. The next slot to apply is above @store->applied.
+ * error of @read. The next slot to apply is above kv_slot().
  */
 int kv_store_load(struct kv_store *store,
 		  int (*read)(void *context, void *bytes, size_t len),
@@ -243,13 +257,11 @@ int kv_store_load(struct kv_store *store,
 		.again = again,
 		.context = context,
 	};
-	bool first = true;
 	int err;
 
-	do {
-		err = load_record(&loader, first);
-		first = false;
-	} while (!err);
+	do
+		err = load_record(&loader);
+	while (!err);
 	if (loader.room)
 		store->free(loader.room);
 	return err == 1 ? 0 : err;

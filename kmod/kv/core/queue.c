@@ -75,19 +75,19 @@ static bool place_fits(void *context, const struct kv_pair *place)
  * @store: it may rest
  * @queue: gets the item's id
  * @from: KV_PART_ORDER or KV_PART_DEAD
- * @slot: of the entry under way, if that is the caller; otherwise 0
+ * @revision: of the entry under way, if that is the caller; otherwise 0
  * @place: filled in
  *
  * Return: as kv_get_oldest().
  */
 int kv_queue_first(struct kv_store *store, struct kv_queue *queue, enum kv_part from,
-		   u64 slot, struct kv_pair *place)
+		   u64 revision, struct kv_pair *place)
 {
 	struct kv_range range = {
 		.prefix = queue->keys[from],
 		.prefix_len = queue->prefix[from],
-		.again = slot,
-		.at = slot,
+		.again = revision,
+		.at = revision,
 	};
 	struct kv_choice choice = { .fits = place_fits, .context = &range.prefix_len };
 	const struct kv_key *claim;
@@ -193,13 +193,13 @@ static void step_hold(struct step *step, enum kv_part part, enum kv_part to, u64
 
 	if (step_failed(step))
 		return;
-	lease = kv_lease_add(change->store, change->slot, ttl, change->slot);
+	lease = kv_lease_add(change->store, change->revision, ttl, change->revision);
 	if (!lease) {
 		step->err = -ENOMEM;
 		return;
 	}
 	lease->doubt = max(lease->doubt, change->slot);
-	kv_lease_renew(change->store, lease, change->slot, ttl);
+	kv_lease_renew(change->store, lease, change->revision, ttl);
 	change->granted = lease;
 	change->result->lease = lease->id;
 	change->notify = step_key(step, to);
@@ -209,7 +209,7 @@ static void step_hold(struct step *step, enum kv_part part, enum kv_part to, u64
 static void step_bury(struct step *step)
 {
 	step_delete(step, KV_PART_ORDER);
-	step_put(step, KV_PART_DEAD, step->change->slot, 0);
+	step_put(step, KV_PART_DEAD, step->change->revision, 0);
 }
 
 static void step_deliver(struct step *step, enum kv_part from, const struct kv_item *claim,
@@ -221,7 +221,7 @@ static void step_deliver(struct step *step, enum kv_part from, const struct kv_i
 
 	step->place.deliveries = cpu_to_le64(deliveries);
 	memcpy(step->place.claimant, claim->value, sizeof(step->place.claimant));
-	step_put(step, from, step->change->slot, 0);
+	step_put(step, from, step->change->revision, 0);
 	step_hold(step, KV_PART_CLAIM, from, claim->number & PAXOS_TERMS_MS);
 	if (step_failed(step) || !result->found)
 		return;
@@ -244,7 +244,7 @@ static void queue_claim(struct step *step, const struct kv_item *claim)
 		/* a search may take a whole slice */
 		if (i)
 			kv_rest(change->store, 0);
-		if (kv_queue_first(change->store, step->queue, from, change->slot, &place))
+		if (kv_queue_first(change->store, step->queue, from, change->revision, &place))
 			return;
 		step->place = kv_place_read(place.value, place.value_len);
 		step->position = place.create;

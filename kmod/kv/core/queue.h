@@ -83,7 +83,7 @@ bool kv_queue_init(struct kv_queue *queue, const void *name, size_t len);
 bool kv_queue_name(struct kv_queue *queue, const void *id, size_t len);
 struct kv_place kv_place_read(const void *value, u32 len);
 int kv_queue_first(struct kv_store *store, struct kv_queue *queue, enum kv_part from,
-		   u64 slot, struct kv_pair *place);
+		   u64 revision, struct kv_pair *place);
 bool kv_queue_offers(const struct kv_store *store, const struct kv_pair *event);
 
 #endif

@@ -17,18 +17,20 @@
  * is of a store whose values may be large, version 4 of one that has had a
  * notification. The key to notify is at the end of the record's value, and its
  * length is in the upper half of "sub". Version 5 is of a store that is "extended":
- * it may have long keys, and its limit is 0 while that is unset.
+ * it may have long keys, and its limit is 0 while that is unset. Version 6 is of one that
+ * has applied a batch: it is like version 5, and SAVED_LEAD follows the head.
  */
 #define KV_SAVED_MAGIC		0x534b5850	/* "PXKS" */
-#define KV_SAVED_VERSION	5
+#define KV_SAVED_VERSION	6
 #define SAVED_BELOW	0x8000000000000000ULL	/* flag of "compacted" */
 
 enum saved {
-	SAVED_HEAD = 1,	/* magic, version, slot, compacted, limit, history */
+	SAVED_HEAD = 1,	/* magic, version, revision, compacted, limit, history */
 	SAVED_LEASE,		/* id, ttl, renewed */
 	SAVED_VERSION,		/* revision, sub, create, version, lease */
 	SAVED_END,		/* leases, versions, used, fragments */
 	SAVED_FRAGMENT,		/* instance, seq, slot, total, index */
+	SAVED_LEAD,		/* of the revision over the slot */
 };
 
 #define SAVED_NUMBERS	5

@@ -12,15 +12,16 @@ struct saved_lease {
 /**
  * struct kv_view - the store as it was after a slot
  * @list: in &kv_store.views
- * @slot: that slot
- * @compacted: of the store, after @slot
+ * @revision: the last one of that slot
+ * @lead: of the store, after that
+ * @compacted: of the store, after that
  * @below: it was compacted by KV_COMPACT_BELOW
- * @limit: of the store, after @slot, as it is saved
- * @history_kept: of the store, after @slot
- * @due: of the store, after @slot
- * @large: of the store, after @slot
- * @notifies: of the store, after @slot
- * @extended: of the store, after @slot
+ * @limit: of the store, after that, as it is saved
+ * @history_kept: of the store, after that
+ * @due: of the store, after that
+ * @large: of the store, after that
+ * @notifies: of the store, after that
+ * @extended: of the store, after that
  * @next: kind of the record that comes next
  * @at: how many leases or fragments have been read
  * @offset: how many bytes of the next record have been read
@@ -34,7 +35,8 @@ struct saved_lease {
  */
 struct kv_view {
 	struct list_head list;
-	u64 slot;
+	u64 revision;
+	u64 lead;
 	u64 compacted;
 	bool below;
 	u64 limit;
@@ -59,7 +61,7 @@ struct kv_view {
 static const struct kv_version *view_has(const struct kv_view *view,
 					 const struct kv_version *version)
 {
-	return version && version->revision <= view->slot ? version : NULL;
+	return version && version->revision <= view->revision ? version : NULL;
 }
 
 /* Has a view yet to read @version? */
@@ -91,8 +93,8 @@ void kv_views_redirect(struct kv_store *store, const struct kv_version *from,
 
 static u64 saved_limit(const struct kv_store *store)
 {
-	return store->extended && store->limit == KV_LIMIT_DEFAULT && !store->limit_meant ?
-	       0 : store->limit;
+	return (store->extended || store->lead) && store->limit == KV_LIMIT_DEFAULT &&
+	       !store->limit_meant ? 0 : store->limit;
 }
 
 /**
@@ -120,7 +122,8 @@ struct kv_view *kv_view_pin(struct kv_store *store)
 	if (!view)
 		return NULL;
 	*view = (struct kv_view){
-		.slot = store->applied,
+		.revision = store->applied,
+		.lead = store->lead,
 		.compacted = store->compacted,
 		.below = store->compacted &&
 			 store->compacted == store->watched,
@@ -224,6 +227,8 @@ static bool save_record(struct kv_view *view, struct piece *piece,
 /* Ids that were chosen are higher than all others. */
 static u32 view_version(const struct kv_view *view)
 {
+	if (view->lead)
+		return 6;
 	if (view->extended)
 		return 5;
 	if (view->large)
@@ -236,10 +241,20 @@ static u32 view_version(const struct kv_view *view)
 static bool save_head(struct kv_view *view, struct piece *piece)
 {
 	const u64 numbers[SAVED_NUMBERS] = {
-		(u64)KV_SAVED_MAGIC << 32 | view_version(view), view->slot,
+		(u64)KV_SAVED_MAGIC << 32 | view_version(view), view->revision,
 		view->compacted | (view->below ? SAVED_BELOW : 0), view->limit,
 		view->history_kept,
 	};
+
+	if (!save_record(view, piece, numbers, NULL))
+		return false;
+	view->next = view->lead ? SAVED_LEAD : SAVED_LEASE;
+	return true;
+}
+
+static bool save_lead(struct kv_view *view, struct piece *piece)
+{
+	const u64 numbers[SAVED_NUMBERS] = { view->lead };
 
 	if (!save_record(view, piece, numbers, NULL))
 		return false;
@@ -348,6 +363,8 @@ int kv_view_read(struct kv_store *store, struct kv_view *view, void *bytes,
 	struct piece piece = { .bytes = bytes, .size = size };
 
 	if (view->next == SAVED_HEAD && !save_head(view, &piece))
+		return piece.len;
+	if (view->next == SAVED_LEAD && !save_lead(view, &piece))
 		return piece.len;
 	if (view->next == SAVED_LEASE && !save_leases(view, &piece))
 		return piece.len;

@@ -7,7 +7,10 @@
  * did comes out. It has no clock, lock, thread or random number, so after the
  * same slot it is the same at every member.
  *
- * A revision is a slot. Each key has a chain of versions. All versions together,
+ * Each slot has a revision, and so has each further transaction of a batch. So revisions
+ * equal slots until the first batch, and then lead them by more with each.
+ *
+ * Each key has a chain of versions. All versions together,
  * in the order in which they were made, are the history. A watch reads the
  * history, and a snapshot is made of it. A compaction to revision C removes all
  * versions that had a newer one at C, and deletions up to C. The versions that
@@ -42,7 +45,7 @@ enum kv_status {
 	KV_MALFORMED,
 	KV_NO_SPACE,
 	KV_NO_LEASE,
-	KV_RENEWED,		/* the lease was renewed after that slot */
+	KV_RENEWED,		/* the lease was renewed after that revision */
 	KV_COMPACTED,		/* that revision was compacted already */
 	KV_FUTURE,		/* that revision is yet to come */
 	KV_EXISTS,		/* there is a lease with that id; the limit is set */
@@ -81,7 +84,7 @@ typedef bool (*kv_found)(void *context, const struct kv_pair *pair);
  * struct kv_result - what an entry did
  * @status: enum kv_status
  * @type: enum kv_type, 0 if the entry is not for the store; KV_TXN for the last
- *        fragment of one
+ *        fragment of one, and for each of a batch
  * @succeeded: a transaction did its KV_THEN operations, all of them
  * @empty: it is a transaction without any item
  * @expired: it is a KV_REVOKE that names the last renewal
@@ -122,9 +125,9 @@ struct kv_result {
 /**
  * struct kv_lease - a lease, which deletes its keys when it ends
  * @node: in &kv_store.leases
- * @id: slot in which it was granted; or it has KV_LEASE_CHOSEN
+ * @id: revision in which it was granted; or it has KV_LEASE_CHOSEN
  * @ttl: time to live in ms
- * @renewed: slot in which it was last granted or kept
+ * @renewed: revision in which it was last granted or kept
  * @versions: its keys, in the order in which they were put
  * @deadline: for the caller, who has a clock. The fields from here on are not
  *            part of the state
@@ -188,7 +191,9 @@ struct kv_moving {
  * @large: there has been a fragment, or a value that is larger than an entry
  * @notifies: there has been a version with a notification. This sets @large, too
  * @extended: there has been a long key, a fragment of version 5, or @limit_meant
- * @applied: slot of the last value that was applied
+ * @applied: the last revision
+ * @lead: how far that is above the slot of its entry
+ * @next_txn: where the batch under way goes on; 0: there is none
  * @compacted: 0, or the first revision that can still be read
  * @watched: the first revision from which on nothing is missing in the history:
  *           @compacted, or the one after it
@@ -243,6 +248,8 @@ struct kv_store {
 	bool notifies;
 	bool extended;
 	u64 applied;
+	u64 lead;
+	u32 next_txn;
 	u64 compacted;
 	u64 watched;
 	struct kv_mark due;
@@ -267,6 +274,12 @@ struct kv_store {
 	struct kv_moving moving;
 	struct kv_heap heap;
 };
+
+/* All values up to this slot are wholly applied. */
+static inline u64 kv_slot(const struct kv_store *store)
+{
+	return store->applied - store->lead - !!store->next_txn;
+}
 
 void kv_rest(struct kv_store *store, u64 revision);
 
@@ -348,7 +361,7 @@ int kv_ahead(struct kv_store *store, u64 slot, const void *bytes, u32 len,
  * @limit: how many keys to read at most; 0: all
  * @again: read as of @at, even if that was compacted during a rest. Only for a
  *         caller who has let nobody else run since the call that set @at, and for
- *         the entry under way, with its own slot
+ *         the entry under way, with its own revision
  * @budget: give up after a look at so many keys; 0: never
  * @at: out: the revision that was read
  * @count: out: how many were found

@@ -101,12 +101,13 @@ struct kv_account {
  * @scope: from @rules
  * @account: with a reference, if @scope is granted
  * @use: enum kv_use: what the command counts as; KV_USES: it has yet to get its turn
+ * @rest: it counts as so many more, because it is a batch
  * @unknown: its outcome is
  * @bytes: its part of KV_USE_BYTES
  * @replica: once it has its turn; whoever holds the pass keeps that alive
  * @begun: when it got its turn, if the share applied then; or 0
  * @cost: its part of &kv_account.ahead
- * @loads: of its transaction; while it has a @cost, they are part of &kv_rules.ahead
+ * @loads: of its transactions; while it has a @cost, they are part of &kv_rules.ahead
  * @tenancy: for the lease that it asks for, or NULL
  * @ttl: of that lease
  * @doubts: as in struct kv_verdict
@@ -118,6 +119,7 @@ struct kv_pass {
 	struct kv_scope scope;
 	struct kv_account *account;
 	u8 use;
+	u8 rest;
 	bool unknown;
 	u32 bytes;
 	struct kv_replica *replica;

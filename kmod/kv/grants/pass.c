@@ -30,7 +30,7 @@ static void pass_settle(struct kv_pass *pass)
 	kvfree(pass->loads);
 	kv_account_credit(account, KV_USE_BYTES, pass->bytes);
 	if (pass->use < KV_USES)
-		kv_account_credit(account, pass->use, 1);
+		kv_account_credit(account, pass->use, 1 + pass->rest);
 	kv_account_put(account);
 	if (pass->replica && !kv_replica_enter(pass->replica)) {
 		kv_turns_kick(pass->replica);
@@ -149,6 +149,9 @@ static int pass_consult(struct kv_pass *pass, struct kv_replica *replica,
 	lockdep_assert_held(&replica->mutex);
 	if (replica->error)
 		return kv_refuse(extack, replica->error);
+	/* the transactions of a batch add up */
+	verdict->cost = pass->cost;
+	pass_book(pass, 0);
 	verdict->loads = pass->loads;
 	for (i = 0; pass->loads && i < pass->scope.count; i++)
 		pass->loads[i].ahead =
@@ -182,7 +185,7 @@ int kv_pass_entry(struct kv_pass *pass, struct kv_replica *replica, struct kv_wr
 		return verdict_tell(&verdict, err, extack);
 	if (!verdict.consults)
 		return 0;
-	if (pass->account && entry.type == KV_TXN) {
+	if (pass->account && entry.type == KV_TXN && !pass->loads) {
 		pass->loads = kvcalloc(pass->scope.count, sizeof(*pass->loads), GFP_KERNEL);
 		if (!pass->loads)
 			return kv_refuse(extack, -ENOMEM);

@@ -12,18 +12,32 @@
 #define ACTIVE_MS	250		/* an occasional request is not to slow others for long */
 #define TRIAL_MS	10000		/* then the best time is measured again */
 
-static u32 turn_bytes(const struct genl_info *info)
+/* A batch counts as much as its transactions. One with too many will be refused. */
+static u32 turn_count(const struct genl_info *info)
+{
+	const struct nlattr *attr;
+	u32 count = 1;
+	int rest;
+
+	if (info->attrs[PAXOS_KV_A_NEXT])
+		nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest)
+			count += nla_type(attr) == PAXOS_KV_A_NEXT;
+	return min_t(u32, count, PAXOS_KV_TXNS_MAX);
+}
+
+static u32 turn_bytes(const struct genl_info *info, u32 count)
 {
 	if (info->genlhdr->cmd == PAXOS_KV_CMD_GET || info->genlhdr->cmd == PAXOS_KV_CMD_BARRIER)
 		return 0;
-	return KV_CHANGE_BYTES + min_t(u32, info->nlhdr->nlmsg_len, KV_TXN_MAX);
+	return count * KV_CHANGE_BYTES + min_t(u32, info->nlhdr->nlmsg_len, KV_TXN_MAX);
 }
 
-static bool account_fits(const struct kv_account *account, u32 bytes, u32 share)
+static bool account_fits(const struct kv_account *account, u32 count, u32 bytes, u32 share)
 {
 	const u32 used = atomic_read(&account->used[KV_USE_BYTES]);
 
-	if (atomic_read(&account->used[KV_USE_TURNS]) >= kv_account_limit(account, KV_USE_TURNS))
+	if (atomic_read(&account->used[KV_USE_TURNS]) + count >
+	    kv_account_limit(account, KV_USE_TURNS))
 		return false;
 	return !bytes || !used ||
 	       used + bytes <= min(share, kv_account_limit(account, KV_USE_BYTES));
@@ -34,21 +48,22 @@ bool kv_turn_take(struct kv_replica *replica, const struct genl_info *info)
 {
 	struct kv_turns *turns = &replica->turns;
 	struct kv_pass *pass = info->user_ptr[1];
-	const u32 bytes = turn_bytes(info);
+	const u32 count = turn_count(info), bytes = turn_bytes(info, count);
 	const u64 now = kv_now_ms();
 	const bool shared = now < turns->shared_until;
 
 	lockdep_assert_held(&turns->mutex);
 	if (turns->jammed ||
-	    !account_fits(pass->account, bytes, shared ? READ_ONCE(turns->share) : U32_MAX))
+	    !account_fits(pass->account, count, bytes, shared ? READ_ONCE(turns->share) : U32_MAX))
 		return false;
-	turns->jammed = !account_fits(pass->account->all, bytes, U32_MAX);
+	turns->jammed = !account_fits(pass->account->all, count, bytes, U32_MAX);
 	if (turns->jammed)
 		return false;
 	/* these cannot fail: they are charged only here */
-	kv_account_charge(pass->account, KV_USE_TURNS, 1, NULL);
+	kv_account_charge(pass->account, KV_USE_TURNS, count, NULL);
 	kv_account_charge(pass->account, KV_USE_BYTES, bytes, NULL);
 	pass->use = KV_USE_TURNS;
+	pass->rest = count - 1;
 	pass->bytes = bytes;
 	pass->replica = replica;
 	pass->begun = shared ? ktime_get() : 0;

@@ -9,13 +9,17 @@
 
 /* The netlink commands that change the store. Each becomes an entry. */
 
+#define BATCH_LIMITS "a batch has at most 32 transactions and 1000 bytes, and uses no queue"
+
 /* Set a message if @writer could not take @attr. */
 static int item_refuse(struct genl_info *info, const struct nlattr *attr,
 		       const struct kv_writer *writer)
 {
 	if (!writer->err)
 		return 0;
-	if (writer->err != -EINVAL && writer->bulk && writer->nests <= KV_NESTS_MAX)
+	if (writer->err != -EINVAL && writer->small)
+		NL_SET_ERR_MSG_ATTR(info->extack, attr, BATCH_LIMITS);
+	else if (writer->err != -EINVAL && writer->bulk && writer->nests <= KV_NESTS_MAX)
 		NL_SET_ERR_MSG_ATTR(info->extack, attr,
 				    "a value has at most 1572864 bytes, a transaction 8388608, and a section 262143 items");
 	else if (writer->err == -EMSGSIZE)
@@ -110,22 +114,6 @@ static int parse_item(struct genl_info *info, struct nlattr *attr,
 /* An entry that has timed out may still be in the log, but no longer counts for its user. */
 #define GRANTED_TIMEOUT_MIN	1000U
 
-static int change_confine(struct genl_info *info, struct kv_writer *writer,
-			  struct kv_rank *rank, u32 *timeout)
-{
-	struct kv_pass *pass = info->user_ptr[1];
-	int err = kv_pass_entry(pass, info->user_ptr[0], writer, info->extack);
-
-	/* it no longer names that lease, and so must not share an entry that would */
-	if (pass->doubts[0] && rank->kept)
-		*rank = (struct kv_rank){ .kept = 0 };
-	if (pass->scope.granted) {
-		rank->places = min_t(u8, rank->places, KV_PLACES_KEEP_CHOSEN);
-		*timeout = max(*timeout, GRANTED_TIMEOUT_MIN);
-	}
-	return err;
-}
-
 /* Only the store knows the age of a lease with a chosen id. Asking it saves a probe. */
 static bool change_suspect(struct kv_replica *replica, const struct kv_writer *writer)
 {
@@ -140,24 +128,25 @@ static bool change_suspect(struct kv_replica *replica, const struct kv_writer *w
 	return suspect;
 }
 
-/* Propose what @writer has. The answer comes later. */
-static int change_propose(struct genl_info *info, struct kv_writer *writer)
+/* Propose what @writer has: @count transactions, or another change. The answer comes later. */
+static int change_call(struct genl_info *info, struct kv_writer *writer, struct kv_rank rank,
+		       u32 count)
 {
 	u32 timeout = nla_get_u32(info->attrs[PAXOS_KV_A_TIMEOUT]);
 	struct kv_replica *replica = info->user_ptr[0];
 	struct kv_pass *pass = info->user_ptr[1];
-	struct kv_rank rank = kv_nl_rank(info);
 	struct kv_answer answer;
 	int err;
 
-	err = pass->rules ? change_confine(info, writer, &rank, &timeout) : 0;
-	if (err)
-		return err;
-	rank.suspect = change_suspect(replica, writer);
-	err = kv_nl_answer_new(&answer, info, KV_ANSWER);
+	if (pass->scope.granted) {
+		rank.places = min_t(u8, rank.places, KV_PLACES_KEEP_CHOSEN);
+		timeout = max(timeout, GRANTED_TIMEOUT_MIN);
+	}
+	err = kv_nl_answer_new(&answer, info, count * KV_ANSWER);
 	if (err)
 		return kv_refuse(info->extack, err);
 	answer.pass = kv_pass_hold(pass);
+	answer.rest = count - 1;
 	answer.large = kv_nl_flag(info->attrs[PAXOS_KV_A_LARGE]);
 	answer.long_keys = writer->long_keys;
 	err = paxos_ack_reserve(info, GFP_KERNEL_ACCOUNT, &answer.ack);
@@ -167,8 +156,24 @@ static int change_propose(struct genl_info *info, struct kv_writer *writer)
 		err = kv_call(replica, &answer, writer, rank, GFP_KERNEL_ACCOUNT, timeout);
 	if (err)
 		return kv_refuse(info->extack, err);
-	kv_usage_count(&replica->usage, pass);
+	kv_usage_count(&replica->usage, pass, count);
 	return paxos_ack_later(info);
+}
+
+static int change_propose(struct genl_info *info, struct kv_writer *writer)
+{
+	struct kv_replica *replica = info->user_ptr[0];
+	struct kv_pass *pass = info->user_ptr[1];
+	struct kv_rank rank = kv_nl_rank(info);
+	const int err = pass->rules ? kv_pass_entry(pass, replica, writer, info->extack) : 0;
+
+	if (err)
+		return err;
+	/* it no longer names that lease, and so must not share an entry that would */
+	if (pass->doubts[0] && rank.kept)
+		rank = (struct kv_rank){ .kept = 0 };
+	rank.suspect = change_suspect(replica, writer);
+	return change_call(info, writer, rank, 1);
 }
 
 static void change_announce(struct kv_replica *replica)
@@ -243,6 +248,90 @@ int kv_nl_txn(struct sk_buff *skb, struct genl_info *info)
 	return err;
 }
 
+static int batch_admit(struct genl_info *info)
+{
+	struct kv_replica *replica = info->user_ptr[0];
+	const int err = kv_replica_enter(replica);
+	u8 level;
+
+	if (err)
+		return kv_refuse(info->extack, err);
+	level = paxos_level(replica->handle);
+	kv_replica_leave(replica);
+	return level >= KV_VERSION_BATCHES ? 0 :
+	       PAXOS_REFUSE(info->extack, -EOPNOTSUPP, "batches need feature level 7");
+}
+
+/* Check @txn as change_propose() would, and add it to @batch. */
+static int batch_add(struct genl_info *info, struct kv_writer *batch, struct kv_writer *txn)
+{
+	struct kv_replica *replica = info->user_ptr[0];
+	struct kv_pass *pass = info->user_ptr[1];
+	int err;
+
+	kv_entry_append(batch, txn);
+	if (batch->err)
+		return PAXOS_REFUSE(info->extack, batch->err, BATCH_LIMITS);
+	err = pass->rules ? kv_pass_entry(pass, replica, txn, info->extack) : 0;
+	if (!err && (pass->doubts[0] || change_suspect(replica, txn)))
+		return PAXOS_REFUSE(info->extack, -EBUSY, "this host is not sure of a lease");
+	kv_entry_txn(txn);
+	return err;
+}
+
+/* Returns how many transactions @batch has got, or an error. @txn has room for one. */
+static int batch_parse(struct genl_info *info, struct kv_writer *batch, struct kv_writer *txn)
+{
+	int rest, count = 1, err = 0;
+	struct nlattr *attr;
+
+	kv_entry_batch(batch);
+	kv_entry_txn(txn);
+	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rest) {
+		if (nla_type(attr) == PAXOS_KV_A_ITEM)
+			err = parse_item(info, attr, txn);
+		else if (nla_type(attr) == PAXOS_KV_A_NEXT)
+			err = ++count <= PAXOS_KV_TXNS_MAX ? batch_add(info, batch, txn) :
+			      PAXOS_REFUSE_ATTR(info->extack, attr, -EMSGSIZE, BATCH_LIMITS);
+		if (err)
+			return err;
+	}
+	return batch_add(info, batch, txn) ?: count;
+}
+
+/*
+ * A batch stays small. As bulk data, it would wait behind large values, and for a voter whose
+ * disk pauses, which none of its transactions would do alone.
+ */
+int kv_nl_txns(struct sk_buff *skb, struct genl_info *info)
+{
+	struct kv_writer batch = {
+		.small = true,
+		.long_keys = kv_nl_flag(info->attrs[PAXOS_KV_A_LONG]),
+	};
+	struct kv_writer txn = batch;
+	int result;
+
+	BUILD_BUG_ON(KV_SMALL_MAX != PAXOS_SMALL);
+	BUILD_BUG_ON(sizeof(struct kv_header) + PAXOS_KV_TXNS_SIZE != KV_SMALL_MAX);
+	if (PAXOS_LACKS(info, PAXOS_KV_A_TIMEOUT, "a timeout"))
+		return -EINVAL;
+	result = batch_admit(info);
+	if (result)
+		return result;
+	txn.bytes = kmalloc(2 * KV_SMALL_MAX, GFP_KERNEL);
+	if (!txn.bytes)
+		return kv_refuse(info->extack, -ENOMEM);
+	batch.bytes = txn.bytes + KV_SMALL_MAX;
+	result = batch_parse(info, &batch, &txn);
+	if (result > 0 && paxos_command_repeats(skb, info))
+		change_announce(info->user_ptr[0]);
+	if (result > 0)
+		result = change_call(info, &batch, kv_nl_rank(info), result);
+	kfree(txn.bytes);
+	return result;
+}
+
 static const struct {
 	u8 type;
 	u16 attr;
@@ -286,7 +375,7 @@ static int chosen_lease(struct genl_info *info, u64 *id)
 	if (!lease || *id & KV_LEASE_CHOSEN)
 		return 0;
 	return PAXOS_REFUSE_ATTR(info->extack, lease, -EINVAL,
-				 "ids below 2^63 are reserved for slots");
+				 "ids below 2^63 are reserved for revisions");
 }
 
 /* GRANT, KEEP, REVOKE, COMPACT, LIMIT */

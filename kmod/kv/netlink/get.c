@@ -218,7 +218,7 @@ static int answer_fill(struct kv_store *store, struct kv_get *get,
 }
 
 /**
- * kv_get_answer() - answer a GET
+ * get_answer() - answer a GET
  * @replica: locked; it may rest
  * @get: what it wants
  * @portid: of the socket that asked
@@ -227,8 +227,7 @@ static int answer_fill(struct kv_store *store, struct kv_get *get,
  * Return: 0; or an error of kv_get_range(), -EMSGSIZE, -ENOMEM or -ENOBUFS: no
  * answer.
  */
-int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
-		  u32 seq)
+static int get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid, u32 seq)
 {
 	struct kv_pair only;
 	struct kv_pairs pairs = {
@@ -282,7 +281,7 @@ static int get_run(struct kv_replica *replica, struct kv_get *get,
 	lockdep_assert_held(&replica->mutex);
 	if (err)
 		return kv_refuse(extack, err);
-	err = kv_get_answer(replica, get, request->nlmsg_pid, request->nlmsg_seq);
+	err = get_answer(replica, get, request->nlmsg_pid, request->nlmsg_seq);
 	return err == -EINPROGRESS ? err : kv_get_refuse(extack, get, err);
 }
 
@@ -333,11 +332,25 @@ static bool get_set_aside(struct kv_replica *replica, const struct kv_get *get,
 	return false;
 }
 
+/* Answer @get, which has no barrier before it. -EINPROGRESS: it is long, and a worker ends it. */
+int kv_get_serve(struct kv_replica *replica, struct kv_get *get, const struct nlmsghdr *request,
+		 struct netlink_ext_ack *extack)
+{
+	struct kv_get brief = *get;
+	int err;
+
+	brief.range.budget = KV_SLICE - 1;	/* it gives up before it would rest */
+	err = get_run(replica, &brief, request, extack);
+	if (err != -EINPROGRESS || get_set_aside(replica, get, request))
+		return err;
+	return get_run(replica, get, request, extack);
+}
+
 int kv_nl_get(struct sk_buff *skb, struct genl_info *info)
 {
 	const struct nlmsghdr request = paxos_ack_request(info);
 	struct kv_replica *replica = info->user_ptr[0];
-	struct kv_get get, brief;
+	struct kv_get get;
 	int err;
 
 	if (kv_get_parse(info->attrs, info->extack, &get))
@@ -346,15 +359,10 @@ int kv_nl_get(struct sk_buff *skb, struct genl_info *info)
 		return -EPERM;
 	if (info->attrs[PAXOS_KV_A_TIMEOUT])
 		return kv_wait(replica, skb, info, &get);
-	brief = get;
-	brief.range.budget = KV_SLICE - 1;	/* it gives up before it would rest */
 	mutex_lock(&replica->mutex);
-	err = get_run(replica, &brief, &request, info->extack);
-	if (err == -EINPROGRESS)
-		err = get_set_aside(replica, &get, &request) ? paxos_ack_later(info) :
-		      get_run(replica, &get, &request, info->extack);
+	err = kv_get_serve(replica, &get, &request, info->extack);
 	mutex_unlock(&replica->mutex);
-	return err;
+	return err == -EINPROGRESS ? paxos_ack_later(info) : err;
 }
 
 static int value_answer(struct genl_info *info,

@@ -39,6 +39,15 @@ static const struct nla_policy txn_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_BULK] = POLICY_FLAG,
 };
 
+static const struct nla_policy txns_policy[PAXOS_KV_A_MAX + 1] = {
+	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
+	[PAXOS_KV_A_TIMEOUT] = POLICY_TIMEOUT,
+	[PAXOS_KV_A_ITEM] = NLA_POLICY_NESTED(item_policy),
+	[PAXOS_KV_A_LARGE] = POLICY_FLAG,
+	[PAXOS_KV_A_LONG] = POLICY_FLAG,
+	[PAXOS_KV_A_NEXT] = POLICY_FLAG,
+};
+
 static const struct nla_policy grant_policy[PAXOS_KV_A_MAX + 1] = {
 	[PAXOS_KV_A_GROUP] = POLICY_GROUP,
 	[PAXOS_KV_A_TIMEOUT] = POLICY_TIMEOUT,
@@ -267,6 +276,7 @@ static int (* const scoped_commands[])(struct sk_buff *skb, struct genl_info *in
 	[PAXOS_KV_CMD_INFO] = kv_nl_info,
 	[PAXOS_KV_CMD_LEASES] = kv_nl_lease,
 	[PAXOS_KV_CMD_VALUE] = kv_nl_value,
+	[PAXOS_KV_CMD_TXNS] = kv_nl_txns,
 };
 
 int kv_nl_run(struct sk_buff *skb, struct genl_info *info)
@@ -389,6 +399,7 @@ static const struct genl_ops family_ops[] = {
 		.maxattr = PAXOS_KV_A_MAX,
 		.doit = kv_nl_lend,
 	},
+	SCOPED_OP(PAXOS_KV_CMD_TXNS, txns_policy, scoped_doit),
 };
 
 struct genl_family paxos_kv_family __ro_after_init = {

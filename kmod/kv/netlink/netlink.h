@@ -98,6 +98,7 @@ void kv_waiters_tell(struct kv_replica *replica, int error);
 
 /* change.c: process context */
 int kv_nl_txn(struct sk_buff *skb, struct genl_info *info);
+int kv_nl_txns(struct sk_buff *skb, struct genl_info *info);
 int kv_nl_numbers(struct sk_buff *skb, struct genl_info *info);
 int kv_nl_history(struct sk_buff *skb, struct genl_info *info);
 
@@ -114,8 +115,8 @@ int kv_nl_value(struct sk_buff *skb, struct genl_info *info);
 /* get.c: process context, kv_replica.mutex held; they may rest */
 int kv_get_find(struct kv_store *store, struct kv_get *get, kv_found found,
 		void *context);
-int kv_get_answer(struct kv_replica *replica, struct kv_get *get, u32 portid,
-		  u32 seq);
+int kv_get_serve(struct kv_replica *replica, struct kv_get *get, const struct nlmsghdr *request,
+		 struct netlink_ext_ack *extack);
 
 /* read.c: process context */
 int kv_dump_admit(struct netlink_callback *cb, struct kv_pass **pass);
@@ -152,7 +153,7 @@ int kv_nl_fence_get(struct sk_buff *skb, struct genl_info *info);
 
 /* usage.c: process context */
 void kv_usage_init(struct kv_usage *usage);
-void kv_usage_count(struct kv_usage *usage, const struct kv_pass *pass);
+void kv_usage_count(struct kv_usage *usage, const struct kv_pass *pass, u32 writes);
 int kv_nl_usage(struct sk_buff *skb, struct genl_info *info);
 int kv_nl_quota(struct sk_buff *skb, struct genl_info *info);
 /* usage.c: any context but hard interrupt */

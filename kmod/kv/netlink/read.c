@@ -12,9 +12,10 @@ int kv_nl_info(struct sk_buff *skb, struct genl_info *info)
 	struct kv_replica *replica = info->user_ptr[0];
 	struct paxos_kv_info is;
 	struct kv_answer answer;
+	u64 lead;
 	int err;
 
-	err = kv_info(replica, &is);
+	err = kv_info(replica, &is, &lead);
 	if (!err)
 		err = kv_nl_answer_new(&answer, info, KV_ANSWER);
 	if (err)
@@ -26,6 +27,8 @@ int kv_nl_info(struct sk_buff *skb, struct genl_info *info)
 	      kv_put_u64(answer.skb, PAXOS_KV_A_LIMIT, is.limit) ?:
 	      nla_put_u8(answer.skb, PAXOS_KV_A_SUCCEEDED, is.leads) ?:
 	      nla_put_u8(answer.skb, PAXOS_KV_A_FULL, is.full);
+	if (!err && lead)
+		err = kv_put_u64(answer.skb, PAXOS_KV_A_LEAD, lead);
 	if (!err && is.automatic)
 		err = kv_put_u64(answer.skb, PAXOS_KV_A_LIVE, is.live);
 	if (!err && is.revisions)

@@ -54,7 +54,7 @@ static bool sender_is(const struct kv_sender *sender, const union kv_name *name,
 }
 
 /* The command of @pass has proposed an entry. With an account, it runs in a worker. */
-void kv_usage_count(struct kv_usage *usage, const struct kv_pass *pass)
+void kv_usage_count(struct kv_usage *usage, const struct kv_pass *pass, u32 writes)
 {
 	const kuid_t uid = pass->account ? pass->account->uid : current_cred()->euid;
 	const union kv_name *name = &pass->socket->name;
@@ -65,11 +65,11 @@ void kv_usage_count(struct kv_usage *usage, const struct kv_pass *pass)
 	if (unlikely(jiffies - usage->since >= HZ))
 		period_end(usage);
 	if (sender_is(&pair[0], name, uid))
-		pair[0].writes++;
+		pair[0].writes += writes;
 	else if (sender_is(&pair[1], name, uid))
-		pair[1].writes++;
+		pair[1].writes += writes;
 	else
-		pair[pair[1].writes < pair[0].writes] = (struct kv_sender){ *name, uid, 1 };
+		pair[pair[1].writes < pair[0].writes] = (struct kv_sender){ *name, uid, writes };
 	spin_unlock(&usage->lock);
 }
 

@@ -26,6 +26,8 @@ static int answer_barrier(struct kv_replica *replica,
 	if (err)
 		return err;
 	err = kv_put_u64(answer.skb, PAXOS_KV_A_REVISION, replica->store->applied);
+	if (!err && replica->store->lead)
+		err = kv_put_u64(answer.skb, PAXOS_KV_A_LEAD, replica->store->lead);
 	return kv_nl_answer_send(&answer, err);
 }
 
@@ -50,13 +52,10 @@ static void waiter_end(struct kv_replica *replica, struct kv_waiter *waiter,
 	if (err) {
 		kv_refuse(&extack, err);
 	} else if (!kv_socket_closed(socket)) {
-		err = waiter->gets ?
-			kv_get_answer(replica, &waiter->get, request->nlmsg_pid,
-				      request->nlmsg_seq) :
-			answer_barrier(replica, request);
-		kv_get_refuse(&extack, &waiter->get, err);
+		err = waiter->gets ? kv_get_serve(replica, &waiter->get, request, &extack) :
+		      kv_get_refuse(&extack, &waiter->get, answer_barrier(replica, request));
 	}
-	if (!kv_socket_closed(socket))
+	if (err != -EINPROGRESS && !kv_socket_closed(socket))
 		kv_answer_end(replica->net, request, err, &extack);
 	waiter_free(waiter);
 }

@@ -335,7 +335,8 @@ static void watch_go_on(struct kv_replica *replica, struct kv_aside *aside)
  * this host has yet to apply, which is the whole history if it has just begun
  * to hold the store. So until the host has caught up, such watches wait.
  *
- * Now the oldest question has its answer, @slot, and that was applied. It may rest.
+ * Now the oldest question has its answer, @slot, and that was applied. If batches have
+ * followed it already, "now" is a little later. It may rest.
  */
 void kv_watches_start(struct kv_replica *replica, u64 slot)
 {
@@ -346,7 +347,7 @@ void kv_watches_start(struct kv_replica *replica, u64 slot)
 	list_for_each_entry_safe(watch, next, &replica->starting, node) {
 		if (watch->question > replica->answered)
 			continue;
-		watch->sleeper.position.revision = slot + 1;
+		watch->sleeper.position.revision = slot + replica->store->lead + 1;
 		watch_wake(replica, &watch->sleeper);
 	}
 	kv_watches_tell(replica);

@@ -72,7 +72,7 @@ static void take_away(struct paxos_lock *lock)
 	local_bh_enable();
 }
 
-/* kv_found: one event of a slot. */
+/* kv_found: one event of a revision. */
 static bool lock_event(void *context, const struct kv_pair *pair)
 {
 	struct kv_replica *replica = context;
@@ -86,15 +86,16 @@ static bool lock_event(void *context, const struct kv_pair *pair)
 	return true;
 }
 
-/* Keys were deleted in @slot, which is the last one that was applied. It may rest. */
-void kv_held_applied(struct kv_replica *replica, u64 slot)
+/* Keys were deleted in the last revision. It may rest. */
+void kv_held_applied(struct kv_replica *replica)
 {
-	struct kv_position at = { .revision = slot };
+	const u64 revision = replica->store->applied;
+	struct kv_position at = { .revision = revision };
 	u32 steps = 0;
 	int count;
 
 	lockdep_assert_held(&replica->mutex);
-	while (replica->held.root && at.revision == slot) {
+	while (replica->held.root && at.revision == revision) {
 		count = kv_watch(replica->store, &at, &kv_all_keys, lock_event, replica);
 		if (count < 0)
 			break;

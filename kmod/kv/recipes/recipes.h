@@ -27,7 +27,7 @@ bool kv_keeper_safe(const struct paxos_keeper *keeper);
 int kv_held_add(struct paxos_lock *lock);
 void kv_held_remove(struct paxos_lock *lock);
 /* held.c: process context, kv_replica.mutex held */
-void kv_held_applied(struct kv_replica *replica, u64 slot);
+void kv_held_applied(struct kv_replica *replica);
 void kv_held_loaded(struct kv_replica *replica);
 
 #endif

@@ -27,6 +27,43 @@ int kv_answer_new(struct kv_answer *answer, struct net *net, u32 portid,
 	return 0;
 }
 
+static struct nlmsghdr *answer_header(const struct kv_answer *answer)
+{
+	return (struct nlmsghdr *)(answer->skb->data + answer->start);
+}
+
+/* Go on with the message for the next transaction of a batch. There is room for it. */
+void kv_answer_next(struct kv_answer *answer)
+{
+	struct nlmsghdr *header = answer_header(answer);
+
+	nlmsg_end(answer->skb, header);
+	answer->start = answer->skb->len;
+	answer->rest--;
+	genlmsg_put(answer->skb, answer->portid, header->nlmsg_seq + 1, answer_family, 0,
+		    PAXOS_KV_CMD_TXNS);
+}
+
+/*
+ * If the messages before the current one, which is still empty, leave it too little room for pairs,
+ * send them. Without memory for that, it may get fewer pairs.
+ */
+void kv_answer_part(struct kv_answer *answer)
+{
+	const size_t rest = (1 + answer->rest) * KV_ANSWER;
+	struct kv_answer earlier;
+
+	if (answer->start + rest <= KV_ANSWER_SHARED || kv_socket_closed(answer->pass->socket) ||
+	    kv_answer_new(&earlier, answer->net, answer->portid, answer_header(answer)->nlmsg_seq,
+			  PAXOS_KV_CMD_TXNS, rest))
+		return;
+	swap(earlier.skb, answer->skb);
+	skb_trim(earlier.skb, answer->start);
+	answer->start = 0;
+	if (genlmsg_unicast(answer->net, paxos_msg_finish(earlier.skb), answer->portid))
+		answer->lost = true;
+}
+
 /*
  * -ENOBUFS: it is lost. Netlink says -EAGAIN of a full socket, but that would tell
  * the client that nothing was done.
@@ -36,11 +73,11 @@ int kv_answer_send(struct kv_answer *answer)
 	struct sk_buff *skb = answer->skb, *ack = answer->ack;
 	int err;
 
+	nlmsg_end(skb, answer_header(answer));
 	answer->skb = NULL;
 	answer->ack = NULL;
-	nlmsg_end(skb, nlmsg_hdr(skb));
 	err = genlmsg_unicast(answer->net, paxos_msg_finish(skb), answer->portid);
-	paxos_ack_send(answer->net, ack, !err);
+	paxos_ack_send(answer->net, ack, !err && !answer->lost);
 	return err ? -ENOBUFS : 0;
 }
 

@@ -20,10 +20,10 @@
  * that has not caught up cannot tell, and neither can a softirq. So a probe goes in place of
  * a suspect entry: a keep of a lease that never exists. Once that is applied, the store can
  * tell. Then either the probe's refusal is the answer, or the entry is proposed.
+ *
+ * A batch is one call, with a message for each transaction. Between two of them it is in the
+ * list again, like a call that is yet to be applied. It is never parked and never suspect.
  */
-
-/* room that an answer needs after its pairs */
-#define ANSWER_REST	KV_ANSWER
 
 void kv_call_put(struct kv_call *call)
 {
@@ -44,7 +44,7 @@ static void user_done(struct paxos_kv *user)
 }
 
 static void answer_user(struct paxos_kv *user, struct paxos_kv_request *request,
-			u8 outcome, u64 slot, const struct kv_result *result)
+			u8 outcome, u64 revision, const struct kv_result *result)
 {
 	request->outcome = outcome;
 	request->status = result ? result->status : 0;
@@ -52,33 +52,23 @@ static void answer_user(struct paxos_kv *user, struct paxos_kv_request *request,
 	request->failed = result ? result->failed : 0;
 	request->deleted = result ? result->deleted : 0;
 	request->lease = result ? result->lease : 0;
-	request->revision = slot;
+	request->revision = revision;
 	local_bh_disable();
 	request->done(request);
 	local_bh_enable();
 	user_done(user);
 }
 
-/* @result: of the entry, which was applied in @slot; or NULL */
-void kv_call_answer(struct kv_call *call, u8 outcome, u64 slot, const struct kv_result *result)
+/* Complete the current message. KV_ANSWER is enough room for that. */
+static void answer_put(struct kv_answer *answer, u8 outcome, u64 revision,
+		       const struct kv_result *result)
 {
-	struct kv_answer *answer = &call->answer;
 	struct sk_buff *skb = answer->skb;
-	int err;
+	int err = nla_put_u8(skb, PAXOS_KV_A_OUTCOME, outcome);
 
-	if (answer->user)
-		answer_user(answer->user, answer->request, outcome, slot,
-			    result);
-	if (!skb)
-		return;
-	if (answer->pass->tenancy)
-		answer->pass->unknown = outcome == PAXOS_RESULT_UNKNOWN;
-	if (kv_socket_closed(answer->pass->socket))
-		return;
-	err = nla_put_u8(skb, PAXOS_KV_A_OUTCOME, outcome);
 	if (!err && result)
 		err = nla_put_u8(skb, PAXOS_KV_A_STATUS, result->status) ?:
-		      nla_put_u64_64bit(skb, PAXOS_KV_A_REVISION, slot,
+		      nla_put_u64_64bit(skb, PAXOS_KV_A_REVISION, revision,
 					PAXOS_KV_A_PAD) ?:
 		      nla_put_u8(skb, PAXOS_KV_A_SUCCEEDED,
 				 result->succeeded) ?:
@@ -93,8 +83,29 @@ void kv_call_answer(struct kv_call *call, u8 outcome, u64 slot, const struct kv_
 		err = nla_put_u32(skb, PAXOS_KV_A_FAILED, result->failed - 1);
 	if (!err && answer->more)
 		err = nla_put_u8(skb, PAXOS_KV_A_MORE, 1);
-	if (WARN_ON_ONCE(err))
+	answer->more = false;
+	WARN_ON_ONCE(err);
+}
+
+/* @result: of the entry, which made @revision; or NULL: all that is left of a batch has @outcome */
+void kv_call_answer(struct kv_call *call, u8 outcome, u64 revision,
+		    const struct kv_result *result)
+{
+	struct kv_answer *answer = &call->answer;
+
+	if (answer->user)
+		answer_user(answer->user, answer->request, outcome, revision, result);
+	if (!answer->skb)
 		return;
+	if (answer->pass->tenancy)
+		answer->pass->unknown = outcome == PAXOS_RESULT_UNKNOWN;
+	if (kv_socket_closed(answer->pass->socket))
+		return;
+	answer_put(answer, outcome, revision, result);
+	while (answer->rest) {
+		kv_answer_next(answer);
+		answer_put(answer, outcome, 0, NULL);
+	}
 	kv_answer_send(answer);
 }
 
@@ -125,7 +136,7 @@ static void call_list(struct kv_replica *replica, struct kv_call *call, u64 hash
 	refcount_inc(&call->refs);
 	call->seq = kv_seq_next(replica, hash);
 	list_add_tail(&call->node, &replica->calls);
-	replica->n_calls++;
+	replica->n_calls += 1 + call->answer.rest;
 }
 
 /* The caller takes over the reference of the list, and must answer. */
@@ -133,7 +144,7 @@ void kv_call_unlist(struct kv_replica *replica, struct kv_call *call)
 {
 	lockdep_assert_held(&replica->lock);
 	list_del_init(&call->node);
-	replica->n_calls--;
+	replica->n_calls -= 1 + call->answer.rest;
 }
 
 /* False: somebody else answers. The caller has another reference. */
@@ -277,8 +288,9 @@ int kv_call(struct kv_replica *replica, struct kv_answer *answer,
 	call->probes = rank.suspect;
 	call->until = kv_now_ms() + timeout;
 	call->answer = *answer;
+	call->batch = writer->bytes[offsetof(struct kv_header, type)] == KV_TXNS;
 	spin_lock_bh(&replica->lock);
-	if (replica->n_calls >= KV_CALLS_MAX + rank.places ||
+	if (replica->n_calls + answer->rest >= KV_CALLS_MAX + rank.places ||
 	    (large && atomic_read(&replica->upload.held) > KV_UPLOAD_MAX))
 		err = -EAGAIN;
 	else if (answer->user && answer->user->closing)
@@ -339,8 +351,9 @@ static struct kv_call *call_of(struct kv_replica *replica, const void *bytes,
 static void call_relist(struct kv_replica *replica, struct kv_call *call)
 {
 	spin_lock_bh(&replica->lock);
-	list_add_tail(&call->node, &replica->calls);
-	replica->n_calls++;
+	/* the rest of a batch is the next to be looked for */
+	list_add(&call->node, call->batch ? &replica->calls : replica->calls.prev);
+	replica->n_calls += 1 + call->answer.rest;
 	spin_unlock_bh(&replica->lock);
 }
 
@@ -373,9 +386,8 @@ static struct kv_call *call_again(struct kv_call *call, const void *bytes, u32 l
 	return again;
 }
 
-/* @call was refused in @slot. False: that stands. */
-static bool call_park(struct kv_call *call, u64 slot, const void *bytes,
-		      u32 len, u64 need)
+/* @call was just refused. False: that stands. */
+static bool call_park(struct kv_call *call, const void *bytes, u32 len, u64 need)
 {
 	struct kv_replica *replica = call->replica;
 	struct kv_call *again;
@@ -384,7 +396,7 @@ static bool call_park(struct kv_call *call, u64 slot, const void *bytes,
 	if (!again)
 		return false;
 	again->parked = true;
-	again->refused = slot;
+	again->refused = replica->store->applied;
 	again->need = need;
 	replica->parked = true;
 	return true;
@@ -495,16 +507,22 @@ static bool answer_grow(struct kv_answer *answer, size_t need)
 	const gfp_t gfp = GFP_NOIO | __GFP_ACCOUNT | __GFP_NOWARN;
 	struct sk_buff *skb = answer->skb, *draft;
 
-	need += ANSWER_REST;
+	if (skb->len - answer->start + need + KV_ANSWER > KV_ANSWER_MAX)
+		return false;
+	need += (1 + answer->rest) * KV_ANSWER;
 	if (skb_tailroom(skb) >= need)
 		return true;
-	if (skb->len + need > KV_ANSWER_MAX)
+	if (skb->len + need > PAXOS_DRAFT_MAX)
 		return false;
 	need = max_t(size_t, need, skb->len);
 	if (!pskb_expand_head(skb, 0, need, skb_end_offset(skb) + need > PAXOS_LINEAR_MAX ?
 					    gfp & ~__GFP_DIRECT_RECLAIM : gfp))
 		return true;
 	BUILD_BUG_ON(KV_ANSWER_LONG + 2 * KV_ANSWER > PAXOS_DRAFT_MAX);
+	BUILD_BUG_ON(KV_ANSWER_SHARED + KV_ANSWER_MAX > PAXOS_DRAFT_MAX);
+	BUILD_BUG_ON(PAXOS_KV_TXNS_MAX * KV_ANSWER > KV_ANSWER_SHARED);
+	/* so that a new answer is no draft */
+	BUILD_BUG_ON(KV_ANSWER_SHARED > PAXOS_LINEAR_MAX);
 	draft = paxos_draft_new(PAXOS_DRAFT_MAX, gfp);
 	if (!draft)
 		return false;
@@ -541,8 +559,37 @@ static bool call_found(void *context, const struct kv_pair *pair)
 	return true;
 }
 
+/*
+ * A transaction of the batch @call was just applied, and has this @outcome. Takes over the
+ * reference of the list.
+ */
+static void batch_answer(struct kv_call *call, u8 outcome, const struct kv_result *result)
+{
+	const struct kv_store *store = call->replica->store;
+	struct kv_answer *answer = &call->answer;
+
+	/* its sender repeats it alone, and then it can be parked */
+	if (result->status == KV_NO_SPACE && kv_can_fit(store, result->need))
+		outcome = PAXOS_RESULT_NOT_CHOSEN;
+	if (outcome != PAXOS_RESULT_CHOSEN)
+		result = NULL;
+	if (answer->rest) {
+		answer_put(answer, outcome, store->applied, result);
+		kv_answer_next(answer);
+		if (store->next_txn && !call->ended) {
+			kv_answer_part(answer);
+			call_relist(call->replica, call);
+			return;
+		}
+		outcome = PAXOS_RESULT_UNKNOWN;
+		result = NULL;
+	}
+	kv_call_answer(call, outcome, store->applied, result);
+	kv_call_put(call);
+}
+
 /**
- * kv_call_apply() - apply a value, and answer if this host has proposed it
+ * kv_call_apply() - kv_apply(), and answer if this host has proposed the value
  * @replica: locked; it may rest
  * @slot: of the value
  * @bytes: the value
@@ -559,7 +606,7 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 	struct sk_buff *skb = call ? call->answer.skb : NULL;
 	struct paxos_kv_page *page = NULL;
 	unsigned int before = skb ? skb->len : 0;
-	bool stands = true, cleared = false;
+	bool stands = true, cleared = false, unknown;
 	int err;
 
 	if (call && call->answer.user)
@@ -588,18 +635,22 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 		call_relist(replica, call);
 		return err;
 	}
-	if (!err && !cleared && skb && call->answer.pass->rules)
+	if (!err && !cleared && skb && call->answer.pass->rules && !call->answer.rest)
 		stands = kv_pass_applied(call->answer.pass, replica->store, result);
 	/* it would take a missing pair for a missing key, and an error for no change */
-	if (err || (finding.refused && !result->status))
-		kv_call_answer(call, PAXOS_RESULT_UNKNOWN, slot, NULL);
+	unknown = err || (finding.refused && !result->status);
+	if (call->batch && !err) {
+		batch_answer(call, unknown ? PAXOS_RESULT_UNKNOWN : PAXOS_RESULT_CHOSEN, result);
+		return 0;
+	}
+	if (unknown)
+		kv_call_answer(call, PAXOS_RESULT_UNKNOWN, slot + replica->store->lead, NULL);
 	else if (cleared)
 		call_clear(call);
 	else if (result->status == KV_INCOMPLETE || !stands)
 		kv_call_answer(call, PAXOS_RESULT_NOT_CHOSEN, 0, NULL);
-	else if (result->status != KV_NO_SPACE ||
-		 !call_park(call, slot, bytes, len, result->need))
-		kv_call_answer(call, PAXOS_RESULT_CHOSEN, slot, result);
+	else if (result->status != KV_NO_SPACE || !call_park(call, bytes, len, result->need))
+		kv_call_answer(call, PAXOS_RESULT_CHOSEN, replica->store->applied, result);
 	kv_call_put(call);
 	return err;
 }

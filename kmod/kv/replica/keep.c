@@ -99,7 +99,7 @@ static bool call_caught_up(const struct kv_call *call, const u64 *ahead)
 {
 	struct kv_replica *replica = call->replica;
 
-	if (call->after <= replica->store->applied)
+	if (call->after <= kv_slot(replica->store))
 		return call->after;
 	if (call->after <= *ahead && kv_lease_find(replica->store, call->lease)) {
 		replica->overtook = max(replica->overtook, call->after);

@@ -6,7 +6,7 @@
 /* How much a store may hold, and how full it is. */
 
 /* The state of the store on this host; an error if the store is useless now. */
-int kv_info(struct kv_replica *replica, struct paxos_kv_info *info)
+int kv_info(struct kv_replica *replica, struct paxos_kv_info *info, u64 *lead)
 {
 	const struct kv_store *store;
 	u64 kept;
@@ -15,6 +15,7 @@ int kv_info(struct kv_replica *replica, struct paxos_kv_info *info)
 	mutex_lock(&replica->mutex);
 	err = kv_replica_able(replica);
 	store = replica->store;
+	*lead = store->lead;
 	kept = store->history_kept;
 	if (kept == KV_HISTORY_ALL || kept == KV_HISTORY_AUTO)
 		kept = 0;

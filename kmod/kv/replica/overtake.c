@@ -23,7 +23,7 @@ static void overtake(struct kv_replica *replica)
 	replica->horizon = paxos_chosen(replica->handle);
 	kv_calls_renewed(replica, horizon);
 	for (steps = 0; steps < KV_SLICE; steps++) {
-		slot = max(store->applied, store->ahead) + 1;
+		slot = max(kv_slot(store), store->ahead) + 1;
 		if (slot > horizon)
 			return;
 		len = paxos_peek(replica->handle, &slot, replica->peeked,
@@ -80,7 +80,7 @@ int kv_overtaken_await(struct kv_replica *replica, u32 timeout)
 	if (err)
 		return err;
 	mutex_lock(&replica->mutex);
-	slot = replica->overtook > replica->store->applied ? replica->overtook : 0;
+	slot = replica->overtook > kv_slot(replica->store) ? replica->overtook : 0;
 	mutex_unlock(&replica->mutex);
 	if (slot)
 		err = paxos_await(replica->handle, slot, timeout);

@@ -35,7 +35,7 @@ u64 kv_lease_deadline(const struct kv_replica *replica, const struct kv_lease *l
 static void reign_end(struct kv_reign *reign)
 {
 	reign->seq = 0;
-	reign->slot = 0;
+	reign->revision = 0;
 }
 
 /* Look at all that this leader has proposed (rule 4). False: it cannot. It may rest. */
@@ -46,7 +46,7 @@ static bool reign_foresee(struct kv_replica *replica)
 	int len;
 
 	while (!replica->error && !paxos_halted(replica->handle)) {
-		slot = max(replica->store->applied, replica->store->foreseen) + 1;
+		slot = max(kv_slot(replica->store), replica->store->foreseen) + 1;
 		len = paxos_peek_proposed(replica->handle, &slot, replica->peeked,
 					  sizeof(replica->peeked));
 		if (len < 0)
@@ -62,10 +62,10 @@ static bool reign_renews(struct kv_replica *replica, u64 id, bool reigns)
 	struct kv_lease *lease = kv_lease_find(replica->store, id);
 
 	/* rule 3 */
-	if (!lease || (replica->reign.slot && lease->deadline <= kv_now_ms()))
+	if (!lease || (replica->reign.revision && lease->deadline <= kv_now_ms()))
 		return false;
 	kv_lease_begin(replica->store, lease);
-	return reigns && lease->renewed >= replica->reign.slot &&
+	return reigns && lease->renewed >= replica->reign.revision &&
 	       kv_lease_lasts(replica->store, lease);
 }
 
@@ -84,13 +84,13 @@ u64 kv_reign_answer(void *context, const void *bytes, u32 len, u64 *answer)
 	able = replica->handle && paxos_leads(replica->handle) && reign_foresee(replica);
 	if (!able)
 		reign_end(reign);
-	reigns = reign->slot && reign->number == paxos_reign(replica->handle);
+	reigns = reign->revision && reign->number == paxos_reign(replica->handle);
 	for (i = 0; i < min_t(u32, len / sizeof(id), KV_BATCH_MAX); i++) {
 		memcpy(&id, bytes + i * sizeof(id), sizeof(id));
 		if (reign_renews(replica, le64_to_cpu(id), reigns))
 			*answer |= BIT_ULL(i);
 	}
-	applied = replica->store->applied;
+	applied = kv_slot(replica->store);
 	mutex_unlock(&replica->mutex);
 	return able ? applied : 0;
 }
@@ -109,7 +109,7 @@ static void reign_propose(struct kv_replica *replica)
 	struct kv_reign *reign = &replica->reign;
 
 	/* pairs with reign_proposed() */
-	if (smp_load_acquire(&reign->proposing) || reign->slot ||
+	if (smp_load_acquire(&reign->proposing) || reign->revision ||
 	    (reign->seq && reign->request.result == PAXOS_RESULT_CHOSEN) || !reign_foresee(replica))
 		return;
 	spin_lock_bh(&replica->lock);
@@ -148,7 +148,7 @@ void kv_reign_applied(struct kv_replica *replica, const struct kv_result *result
 	reign->wanted = true;
 	reign_begun(replica);
 	if (ours && reign->seq && result->seq == reign->seq) {
-		reign->slot = replica->store->applied;
+		reign->revision = replica->store->applied;
 		replica->store->foreseen = 0;
 	}
 }

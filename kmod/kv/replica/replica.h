@@ -99,9 +99,12 @@ struct paxos_kv {
  * @pass: of a netlink command that changes the store, with a reference; or NULL
  * @net: of the socket that asked
  * @portid: of the socket that asked
+ * @start: where the current message begins in @skb
+ * @rest: how many transactions of a batch follow the one that it is for
  * @large: a pair may have the size of its value instead of the value
  * @long_keys: a pair may have a long key
  * @more: pairs were left out, because there was no room
+ * @lost: the socket had no room for earlier messages of a batch
  */
 struct kv_answer {
 	struct paxos_kv *user;
@@ -111,9 +114,12 @@ struct kv_answer {
 	struct kv_pass *pass;
 	struct net *net;
 	u32 portid;
+	u32 start;
+	u8 rest;
 	bool large;
 	bool long_keys;
 	bool more;
+	bool lost;
 };
 
 /**
@@ -166,7 +172,8 @@ struct kv_pairs {
  * @failed: no more will be proposed
  * @ended: kv_calls_end() has come while it was being applied
  * @parked: it waits for a compaction; protected by kv_replica.mutex
- * @refused: slot in which the entry last found no room; 0: it never did
+ * @batch: it is a KV_TXNS
+ * @refused: revision in which the entry last found no room; 0: it never did
  * @need: bytes that it needed then
  * @len: of @entry
  * @entry: a copy, if it is large or is to be proposed again
@@ -193,6 +200,7 @@ struct kv_call {
 	bool failed;
 	bool ended;
 	bool parked;
+	bool batch;
 	u64 refused;
 	u64 need;
 	u32 len;
@@ -338,7 +346,8 @@ void kv_user_calls_end(const struct paxos_kv *kv,
 		       const struct paxos_kv_request *request);
 /* call.c: any context but hard interrupt */
 void kv_call_done(struct kv_call *call, u8 result, u64 slot);
-void kv_call_answer(struct kv_call *call, u8 outcome, u64 slot, const struct kv_result *result);
+void kv_call_answer(struct kv_call *call, u8 outcome, u64 revision,
+		    const struct kv_result *result);
 void kv_call_put(struct kv_call *call);
 /* call.c: kv_replica.lock held */
 u64 kv_seq_next(struct kv_replica *replica, u64 hash);
@@ -377,6 +386,7 @@ void kv_reserve_tick(struct kv_replica *replica);
 void kv_answers_init(const struct genl_family *family);
 int kv_answer_new(struct kv_answer *answer, struct net *net, u32 portid,
 		  u32 seq, u8 cmd, size_t size);
+void kv_answer_part(struct kv_answer *answer);
 size_t kv_pair_size(const struct kv_pair *pair);
 int kv_pair_put(struct sk_buff *skb, const struct kv_pair *pair,
 		const struct kv_pair *before, const u32 *operation);
@@ -384,6 +394,7 @@ bool kv_pairs_found(void *context, const struct kv_pair *pair);
 void kv_answer_end(struct net *net, const struct nlmsghdr *request, int err,
 		   const struct netlink_ext_ack *extack);
 /* answer.c: any context but hard interrupt */
+void kv_answer_next(struct kv_answer *answer);
 int kv_answer_send(struct kv_answer *answer);
 void kv_answer_free(struct kv_answer *answer);
 
@@ -429,7 +440,7 @@ void kv_history_tick(struct kv_replica *replica, bool leads);
 int kv_limit_check(struct kv_replica *replica, u64 bytes,
 		   struct netlink_ext_ack *extack);
 bool kv_limit_said(struct kv_replica *replica);
-int kv_info(struct kv_replica *replica, struct paxos_kv_info *info);
+int kv_info(struct kv_replica *replica, struct paxos_kv_info *info, u64 *lead);
 /* limit.c: any context but hard interrupt */
 enum kv_limit kv_limit_how(u64 bytes);
 

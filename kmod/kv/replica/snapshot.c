@@ -123,7 +123,7 @@ int kv_snapshot_load(void *context, u64 slot, struct paxos_snapshot *snapshot)
 		return -ENOMEM;
 	loading.store = store;
 	err = kv_store_load(store, read_all, load_again, &loading);
-	if (!err && store->applied > slot)
+	if (!err && kv_slot(store) > slot)
 		err = -EINVAL;
 	if (err) {
 		kv_store_free(store);

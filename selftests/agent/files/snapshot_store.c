@@ -39,7 +39,7 @@ static int store_take(void *context, void *bytes, size_t length)
 /* The rules of kv/core/saved.h. A store that breaks one may well load and save without a crash. */
 static void store_require_form(const struct image *saved)
 {
-	u64 counts[SAVED_FRAGMENT + 1] = { 0 }, number[SAVED_NUMBERS];
+	u64 counts[SAVED_LEAD + 1] = { 0 }, number[SAVED_NUMBERS];
 	u64 slot = 0, lease = 0, revision = 0;
 	struct wire_saved wire;
 	u32 sub = 0;
@@ -56,6 +56,9 @@ static void store_require_form(const struct image *saved)
 			slot = number[1];
 			REQUIRE(number[0] - ((u64)KV_SAVED_MAGIC << 32) - 1 < KV_SAVED_VERSION);
 			REQUIRE(slot <= KV_COUNT_MAX && (number[2] & ~SAVED_BELOW) <= slot);
+			break;
+		case SAVED_LEAD:
+			REQUIRE(at == 2 * sizeof(wire) && number[0] < slot);
 			break;
 		case SAVED_LEASE:
 			REQUIRE(!counts[SAVED_VERSION] && number[0] > lease && number[2] <= slot);
@@ -98,7 +101,9 @@ static void store_apply(struct kv_store *store, const u8 *entry, u32 length)
 {
 	struct kv_result result = { 0 };
 
-	REQUIRE(!kv_apply(store, store->applied + 1, entry, length, &result));
+	do
+		REQUIRE(!kv_apply(store, kv_slot(store) + 1, entry, length, &result));
+	while (store->next_txn);
 }
 
 static void store_run(struct kv_store *store, unsigned int entries, u16 seed)
@@ -108,7 +113,8 @@ static void store_run(struct kv_store *store, unsigned int entries, u16 seed)
 
 	random_seed(&random, seed);
 	while (entries--)
-		store_apply(store, entry, draw_entry(&random, store->applied + 1, entry));
+		store_apply(store, entry, (seed % 4 || entries % 4 ? draw_entry : draw_batch)
+			    (&random, store->applied + 1, entry));
 }
 
 static void store_put_long_key(struct kv_store *store)
@@ -134,7 +140,7 @@ uint64_t store_draw(struct image *saved, struct input *in)
 		store_put_long_key(&store);
 	store_run(&store, entries, input_u16(in));
 	store_save(&store, saved);
-	slot = store.applied;
+	slot = kv_slot(&store);
 	kv_store_clear(&store);
 	return slot;
 }
@@ -162,7 +168,7 @@ bool store_check(const struct image *saved, struct input *in)
 	trial_trace("the store %s\n", loads ? "loads" : "does not load");
 	if (loads) {
 		/* No slot follows the highest. */
-		if (store.applied < KV_COUNT_MAX - entries)
+		if (store.applied < KV_COUNT_MAX - 8 * entries)
 			store_run(&store, entries, input_u16(in));
 		store_check_saves(&store);
 	}

@@ -165,7 +165,8 @@ static void own(const char *what, uint64_t size, const struct paxos_request *req
 
 	for (int i = 0; i < OWN; i++)
 		submit(request, callback, &left);
-	CALL(GET, .key = paxos_string("past"), .flags = PAXOS_F_LOCAL);
+	CALL(GET, .key = paxos_string("past"),
+	     .flags = request->op == PAXOS_OP_GET ? request->flags & PAXOS_F_LOCAL : PAXOS_F_LOCAL);
 	/* they may be on another socket */
 	paxos_client_dispatch(client, 0);
 	snprintf(name, sizeof(name), "overtook_%s", what);
@@ -186,6 +187,9 @@ void run_own(const uint64_t *number)
 	own("counts", number[0],
 	    REQUEST(GET, .key = paxos_string(PREFIX), .revision = revision,
 		    .flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL | PAXOS_F_COUNT), counted);
+	own("linearizable", number[0],
+	    REQUEST(GET, .key = paxos_string(PREFIX), .revision = revision,
+		    .flags = PAXOS_F_PREFIX | PAXOS_F_COUNT), counted);
 	/* as a gateway catches up with a key whose only event is the last of all */
 	put(paxos_string("quiet"), paxos_string(""));
 	own("watches", number[0],

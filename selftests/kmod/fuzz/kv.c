@@ -44,7 +44,8 @@ static void check(struct kv_store *store, u64 slot, const u8 *bytes, u32 len)
 	struct kv_items items;
 	int err, kept;
 
-	if (kv_entry_ours(bytes, len) && !kv_entry_decode(bytes, len, &entry)) {
+	if (kv_entry_ours(bytes, len) && !kv_entry_decode(bytes, len, &entry) &&
+	    entry.type != KV_TXNS) {
 		items = kv_entry_items(&entry);
 		if (entry.type == KV_TXN)
 			kv_entry_txn(&writer);
@@ -71,12 +72,14 @@ static void check(struct kv_store *store, u64 slot, const u8 *bytes, u32 len)
 			broken("it encodes to other bytes");
 	}
 	kept = kv_ahead(store, slot, bytes, len, &early);
-	err = kv_apply(store, slot, bytes, len, &result);
+	do
+		err = kv_apply(store, slot, bytes, len, &result);
+	while (!err && store->next_txn);
 	if (kept > 0 && (err || result.status))
 		broken("a keep that was promised has failed");
 	if (err && err != -EPROTO)
 		broken("it cannot be applied");
-	if (!err && store->applied != slot)
+	if (!err && kv_slot(store) != slot)
 		broken("a slot was passed over");
 }
 
@@ -124,7 +127,8 @@ int LLVMFuzzerTestOneInput(const u8 *bytes, size_t size)
 	check(&store, slot++, bytes, size);
 	random_seed(&random, input_u16(&in));
 	while (in.at < in.end && slot < 64) {
-		len = draw_entry(&random, slot, entry);
+		len = (random_below(&random, 4) ? draw_entry : draw_batch)
+			(&random, store.applied + 1, entry);
 		for (u32 flips = input_u8(&in) % 4; len && flips; flips--)
 			entry[input_u16(&in) % (len < 512 ? len : 128)] ^= input_u8(&in);
 		if (len && input_u8(&in) % 8 == 0)

@@ -304,6 +304,27 @@ u32 draw_entry(struct random *random, u64 slot, u8 bytes[KV_ENTRY_MAX])
 	return writer.len;
 }
 
+/* Some of its transactions may be malformed, or be cut off. */
+u32 draw_batch(struct random *random, u64 revision, u8 bytes[KV_ENTRY_MAX])
+{
+	static u8 one[KV_ENTRY_MAX];
+	struct kv_writer writer = { .bytes = bytes }, txn = { .bytes = one, .large = true };
+
+	kv_entry_batch(&writer);
+	for (u64 n = random_scale(random, 1, 8); n; n--) {
+		do
+			draw_txn(random, revision, &txn);
+		while (txn.len > 2048);
+		txn.len -= !random_below(random, 32);
+		kv_entry_append(&writer, &txn);
+		revision++;
+	}
+	if (writer.err)
+		abort();
+	kv_entry_sign(&writer, 7, revision);
+	return writer.len - !random_below(random, 32);
+}
+
 /* A hash of the snapshot, like FNV-1a but by words. */
 u64 digest(struct kv_store *store)
 {

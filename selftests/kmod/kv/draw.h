@@ -9,6 +9,7 @@
 
 /* A random entry, of few keys so that they meet; how long it is. */
 u32 draw_entry(struct random *random, u64 slot, u8 bytes[KV_ENTRY_MAX]);
+u32 draw_batch(struct random *random, u64 revision, u8 bytes[KV_ENTRY_MAX]);
 u16 draw_key(struct random *random, u8 key[4]);
 
 /* Of the state alone: equal for stores that are. */

@@ -43,7 +43,8 @@ void kv_propose(struct member *member, struct proposal *proposal)
 	if (sim->settings.fixed || sim_draw(sim, 1, sim->n_proposals, 2))
 		return;
 	random_seed(&random, sim_draw(sim, 2, sim->n_proposals, ~0ULL));
-	len = draw_entry(&random, sim->chosen_max + 1, bytes);
+	len = (sim_draw(sim, 3, sim->n_proposals, 8) ? draw_entry : draw_batch)
+		(&random, sim->chosen_max + member->store.lead + 1, bytes);
 	if (len > sim->settings.value_max ||
 	    kv_entry_level(bytes, len) > member->core.config.level)
 		return;
@@ -85,7 +86,9 @@ static u64 apply(struct member *member, struct kv_store *store, u64 slot,
 	memory_left = sim_draw(sim, member->id + 10 * member->life, slot, 8);
 	do {
 		err = kv_apply(store, slot, bytes, len, &result);
-	} while (err == -ENOMEM);
+		if (!err && store->next_txn)
+			hash = mix(mix(hash, result.status), result.succeeded);
+	} while (err == -ENOMEM || (!err && store->next_txn));
 	memory_left = 0;
 	if (err)
 		broken(sim, LAW_STORE, "member %u cannot apply slot %llu: %d",
@@ -95,6 +98,7 @@ static u64 apply(struct member *member, struct kv_store *store, u64 slot,
 	hash = mix(hash, result.succeeded);
 	hash = mix(hash, result.deleted);
 	hash = mix(hash, store->live);
+	hash = mix(hash, store->applied);
 	if (slot % DIGEST_EVERY == 0)
 		hash = mix(hash, digest(store));
 	return hash;
@@ -145,7 +149,7 @@ void kv_delivered(struct member *member, u64 number,
 	u64 hash;
 
 	/* what the log after a snapshot repeats of it */
-	if (!value || number <= member->store.applied)
+	if (!value || number <= kv_slot(&member->store))
 		return;
 	hash = apply(member, &member->store, number, value->bytes, value->len);
 	if (slot->store && slot->store != hash)
@@ -180,7 +184,7 @@ void kv_load(struct member *member)
 	kv_store_init(&member->store, memory_get, free);
 	member->saved.at = 0;
 	err = kv_store_load(&member->store, take, NULL, &member->saved);
-	if (err || member->store.applied != member->saved.slot)
+	if (err || kv_slot(&member->store) != member->saved.slot)
 		broken(sim, LAW_STORE,
 		       "member %u: its snapshot of slot %llu: %d", member->id,
 		       U(member->saved.slot), err);
@@ -235,7 +239,7 @@ void kv_replay(struct sim *sim)
 		struct member *member = sim->members[id];
 
 		if (member->status == MEMBER_UP &&
-		    member->store.applied == last &&
+		    kv_slot(&member->store) == last &&
 		    digest(&member->store) != hash)
 			broken(sim, LAW_STORE,
 			       "member %u: a full replay makes another store",

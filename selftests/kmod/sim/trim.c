@@ -129,7 +129,7 @@ void trim_behind(struct member *member, u64 slot)
 		broken(member->sim, LAW_STORE,
 		       "member %u begins after slot %llu, its snapshot is of %llu",
 		       member->id, U(slot), U(member->saved.slot));
-	if (member->store.applied < slot)
+	if (kv_slot(&member->store) < slot)
 		kv_load(member);
 	member->delivered = slot;
 }
