@@ -71,7 +71,7 @@ static int gap_copy(struct snapshot *snapshot)
 	if (from < 0)
 		return wrong(snapshot->error, sizeof(snapshot->error), "%s: %s",
 			     snapshot_file_name(name, to.about.slot), strerror(errno));
-	to.about.slot = advance_slot(&to.about, advance_clock());
+	to.about.slot = advance_slot(&to.about, advance_store_of(from).lead, 0, advance_clock());
 	result = advance_copy(from, directory, &to, snapshot->error, sizeof(snapshot->error));
 	close(from);
 	if (!result)

@@ -28,7 +28,7 @@ static void restore_daily(uint64_t first, unsigned int years, uint64_t rate, uin
 	unsigned int day;
 
 	for (day = 1; day < 365 * years; day++) {
-		slot = advance_slot(&about, (TODAY + 1ULL * day * DAY) * US);
+		slot = advance_slot(&about, 0, 0, (TODAY + 1ULL * day * DAY) * US);
 		assert_in_range(slot, used + 1, most);
 		used = slot + rate * DAY;
 		/* Every backup is restored three times. */
@@ -61,9 +61,9 @@ static void a_wrong_clock_still_leaves_a_gap(void **state)
 	(void)state;
 	for (i = 0; i < 4; i++) {
 		about.slot = 1000;
-		assert_in_range(advance_slot(&about, clocks[i]), LUA / 1000, LUA - 1);
+		assert_in_range(advance_slot(&about, 0, 0, clocks[i]), LUA / 1000, LUA - 1);
 		about.slot = TODAY * US;
-		assert_in_range(advance_slot(&about, clocks[i]),
+		assert_in_range(advance_slot(&about, 0, 0, clocks[i]),
 				about.slot + (1ULL << 40), 1ULL << 53);
 	}
 }
@@ -73,7 +73,29 @@ static void a_cluster_that_outran_the_clock_is_still_left_behind(void **state)
 	const struct snapshot_about about = { .slot = LUA / 2, .time = TODAY };
 
 	(void)state;
-	assert_in_range(advance_slot(&about, (TODAY + DAY) * US), about.slot + LUA / 1000, LUA - 1);
+	assert_in_range(advance_slot(&about, 0, 0, (TODAY + DAY) * US), about.slot + LUA / 1000, LUA - 1);
+}
+
+static void batches_count_and_a_cluster_that_was_ahead_of_its_time_gets_a_gap(void **state)
+{
+	struct snapshot_about about = { .slot = 1000, .time = TODAY };
+	const uint64_t today = advance_slot(&about, 0, 0, TODAY * US), gap = LUA / 1000;
+	const uint64_t tomorrow = advance_slot(&about, 0, 0, (TODAY + DAY) * US);
+
+	(void)state;
+	assert_false(advance_is_ahead(today, TODAY * US));
+	assert_true(advance_is_ahead(tomorrow, TODAY * US));
+	assert_false(advance_is_ahead(tomorrow, 0));
+	assert_int_equal(advance_slot(&about, today - 1000, 0, (TODAY + DAY) * US), tomorrow);
+	assert_int_equal(advance_slot(&about, 0, tomorrow - 1, (TODAY + DAY) * US), tomorrow);
+	/* Each later slot that a host knows of may have been a full batch. */
+	assert_int_equal(advance_bound(&about, 7, 1010), 1007 + 10 * 32);
+	assert_int_equal(advance_bound(&about, 7, 990), 1007);
+	/* The clock has caught up with the backup, but hardly with its cluster. */
+	assert_in_range(advance_slot(&about, tomorrow - 2000, 0, (TODAY + DAY) * US),
+			tomorrow + gap, LUA - 1);
+	assert_in_range(advance_slot(&about, 2 * tomorrow, 0, (TODAY + DAY) * US),
+			2 * tomorrow + gap, LUA - 1);
 }
 
 static void the_first_checkpoint_has_the_level_and_uses_up_no_id(void **state)
@@ -97,11 +119,13 @@ static void the_first_checkpoint_has_the_level_and_uses_up_no_id(void **state)
 	assert_int_equal(configuration_checkpoint_level(bytes, size - 1), -1);
 }
 
-/* The store's revision, once a snapshot at slot 100 and revision 90 is copied to @slot. */
-static uint64_t revision_of_copy(uint64_t slot)
+/* The store's revision, once a snapshot at slot 100 and revision 90 + @lead is copied to @slot. */
+static uint64_t revision_of_copy(uint64_t slot, uint64_t lead)
 {
-	/* SAVED_HEAD of kmod/kv/core/saved.h: what, version and magic, applied, compacted. */
-	uint64_t head[] = { 0, htole64(0x534b585000000005), htole64(90), 0 };
+	/* kmod/kv/core/saved.h: what, version and magic, applied, compacted; then SAVED_LEAD. */
+	uint64_t head[] = {
+		0, htole64(0x534b585000000005 + !!lead), htole64(90 + lead), 0, [7] = htole64(lead),
+	};
 	static struct snapshot_content to = { .about = { .epoch = 1, .member = 1 } };
 	char *path = disk_directory(DISK_MEMORY);
 	const int directory = open(path, O_RDONLY | O_DIRECTORY);
@@ -117,6 +141,8 @@ static uint64_t revision_of_copy(uint64_t slot)
 		     snapshot_section_end(&writer) || snapshot_finish(&writer));
 	snapshot_abandon(&writer);
 	from = openat(directory, snapshot_file_name(name, 100), O_RDONLY);
+	assert_int_equal(advance_store_of(from).lead, lead);
+	assert_int_equal(advance_store_of(from).level, lead ? 7 : 5);
 	to.about.slot = slot;
 	assert_int_equal(advance_copy(from, directory, &to, error, sizeof(error)), 0);
 
@@ -131,6 +157,7 @@ static uint64_t revision_of_copy(uint64_t slot)
 	disk_remove(path);
 	/* No watch resumes across the gap. */
 	assert_int_equal(le64toh(head[3]), slot == 100 ? 0 : slot);
+	assert_int_equal(le64toh(head[7]), slot == 100 ? lead : 0);
 	return le64toh(head[2]);
 }
 
@@ -139,8 +166,10 @@ static void the_revision_moves_only_with_the_slot(void **state)
 {
 	(void)state;
 	disk_reset(1);
-	assert_int_equal(revision_of_copy(5000), 5000);
-	assert_int_equal(revision_of_copy(100), 90);
+	assert_int_equal(revision_of_copy(5000, 0), 5000);
+	assert_int_equal(revision_of_copy(100, 0), 90);
+	assert_int_equal(revision_of_copy(5000, 700), 5000);
+	assert_int_equal(revision_of_copy(100, 700), 790);
 }
 
 int main(void)
@@ -149,6 +178,7 @@ int main(void)
 		cmocka_unit_test(daily_restores_repeat_nothing_and_fit_14_digits_for_decades),
 		cmocka_unit_test(a_cluster_that_an_earlier_release_restored_goes_on_in_microseconds),
 		cmocka_unit_test(a_cluster_that_outran_the_clock_is_still_left_behind),
+		cmocka_unit_test(batches_count_and_a_cluster_that_was_ahead_of_its_time_gets_a_gap),
 		cmocka_unit_test(a_wrong_clock_still_leaves_a_gap),
 		cmocka_unit_test(the_first_checkpoint_has_the_level_and_uses_up_no_id),
 		cmocka_unit_test(the_revision_moves_only_with_the_slot),

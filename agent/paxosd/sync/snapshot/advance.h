@@ -4,10 +4,11 @@
 
 /*
  * Moves a snapshot to a much later slot. Revisions, lease ids and fencing tokens
- * are slots, so a cluster that succeeds another must skip every slot that the
+ * follow the slots, so a cluster that succeeds another must skip every number that the
  * other may have used.
  */
 
+#include <stdbool.h>
 #include "storage/snapshot/content.h"
 
 /* Slots below this have at most 14 digits. Earlier releases moved to longer ones. */
@@ -15,8 +16,16 @@
 
 /* Microseconds since 1970. */
 uint64_t advance_clock(void);
-/* The slot to which the snapshot @about moves, if that clock says @now. */
-uint64_t advance_slot(const struct snapshot_about *about, uint64_t now);
+/* Would a cluster that is restored at the time @now begin below @revision? */
+bool advance_is_ahead(uint64_t revision, uint64_t now);
+/* The highest revision that @slot can have, in the cluster of a snapshot with this @lead. */
+uint64_t advance_bound(const struct snapshot_about *about, uint64_t lead, uint64_t slot);
+/*
+ * The slot to which the snapshot @about moves at the time @now, if its store has this @lead.
+ * @known: a later revision that the cluster has reached, or 0.
+ */
+uint64_t advance_slot(const struct snapshot_about *about, uint64_t lead, uint64_t known,
+		      uint64_t now);
 
 /*
  * Copy the sections of the snapshot in @from, which was verified, to one in
@@ -26,7 +35,17 @@ uint64_t advance_slot(const struct snapshot_about *about, uint64_t now);
  */
 int advance_copy(int from, int directory, const struct snapshot_content *to,
 		 char *error, size_t size);
-/* The lowest feature level at which the store in @from can have been written. */
-uint8_t advance_store_level(int from);
+
+/*
+ * @level: the lowest feature level at which it can have been written
+ * @lead: how far batches have taken its revision above the slot
+ */
+struct advance_store {
+	uint8_t level;
+	uint64_t lead;
+};
+
+/* Of the store in the snapshot @from. */
+struct advance_store advance_store_of(int from);
 
 #endif
