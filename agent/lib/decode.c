@@ -242,6 +242,7 @@ static bool decode_store(struct paxos_call *call, const char *from, const char *
 		n += type_of(attr) == PAXOS_KV_A_PAIR;
 	}
 	result->revision = number(attrs[PAXOS_KV_A_REVISION]);
+	result->lead = number(attrs[PAXOS_KV_A_LEAD]);
 	result->sub = number(attrs[PAXOS_KV_A_SUB]);
 	result->succeeded = number(attrs[PAXOS_KV_A_SUCCEEDED]);
 	result->more = number(attrs[PAXOS_KV_A_MORE]);

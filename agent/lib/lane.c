@@ -17,12 +17,8 @@
 #define BUFFER_HISTORY	(256 << 10)	/* a few answers, so that a dispatch stays short */
 #define BUFFER_SEND	(20 << 20)	/* the kernel doubles it; items take up to 36 MiB */
 #define UPLOADS_MAX	8		/* in flight; the kernel takes them in turn */
-/*
- * The writes of one system call share datagrams and a disk write on every host. That saves more
- * than it costs netlink to map memory for over a page. The send buffer has room for this much.
- */
-#define BATCH_BYTES	(32 << 10)
-#define BATCH		128
+#define MESSAGES_MAX	128		/* in a datagram */
+#define CALLS_MAX	256
 #define RECEIVE_MAX	64		/* datagrams of a lane in one dispatch */
 
 #define SEND_BUFFER_SMALL \
@@ -126,12 +122,6 @@ int lane_prepare(struct paxos_client *client)
 	return lane_refusal(client, error) ? 0 : error;
 }
 
-/* An empty buffer takes any answer. A dump costs all of it. */
-static bool fits(const struct lane *lane, size_t taken, size_t cost)
-{
-	return !taken || taken + cost <= lane->size;
-}
-
 static struct lane *least_booked(struct lane *lane, const struct lane *end)
 {
 	struct lane *least = lane;
@@ -164,7 +154,7 @@ static struct lane *choose(struct paxos_call *call, size_t cost)
 			      call->op == PAXOS_OP_WATCH ? LANE_HISTORY :
 							   LANE_MAIN];
 	for (i = LANE_WAIT; i < LANES; i++)
-		if (fits(&lanes[i], lanes[i].booked, cost))
+		if (lane_fits(&lanes[i], lanes[i].booked, cost))
 			return &lanes[i];
 	return NULL;
 }
@@ -263,7 +253,8 @@ void lane_keep_room(struct paxos_call *call)
 	client_wake(heir, call->deadline + GRACE_MS);
 }
 
-static struct nlmsghdr *depart(struct paxos_call *call, uint64_t now)
+/* Returns the time that is left. */
+static uint32_t depart(struct paxos_call *call, uint64_t now)
 {
 	struct paxos_client *client = call->client;
 	const struct message *message = call_message(call);
@@ -273,7 +264,7 @@ static struct nlmsghdr *depart(struct paxos_call *call, uint64_t now)
 	if (call->flags & PAXOS_F_NOWAIT)
 		left = 1;
 	if (message->timeout)
-		memcpy(mnl_attr_get_payload(message->timeout), &left, sizeof(left));
+		memcpy(message->timeout + 1, &left, sizeof(left));
 	TAILQ_REMOVE(&call->lane->queue, call, line);
 	call->lane->used += call->cost;
 	call->lane->n_sent++;
@@ -283,24 +274,42 @@ static struct nlmsghdr *depart(struct paxos_call *call, uint64_t now)
 	client_wake(call, (call->deadline > now ? call->deadline : now) + GRACE_MS);
 	message->header->nlmsg_seq = call->seq;
 	message->header->nlmsg_type = client->families[call->family];
-	return message->header;
+	return left;
 }
 
-/* Send one batch. False: there is nothing to send, or no room for its answer. */
-static bool send_batch(struct lane *lane)
+/* The one message for @n @calls, which follows @bytes in its datagram. */
+static struct iovec depart_together(struct paxos_call *const calls[], size_t n, size_t bytes,
+				    uint64_t now)
 {
-	struct paxos_call *batch[BATCH], *call;
-	struct iovec parts[BATCH];
+	struct nlmsghdr *header = call_message(calls[0])->header;
+	uint32_t least = UINT32_MAX, left;
+	size_t i;
+
+	for (i = 0; i < n; i++) {
+		left = depart(calls[i], now);
+		least = left < least ? left : least;
+		calls[i]->batched = n > 1;
+		calls[i]->followers = n - 1 - i;
+	}
+	if (n > 1)
+		header = encode_batch(calls[0]->client->batches + bytes, calls, n, least);
+	return (struct iovec){ header, header->nlmsg_len };
+}
+
+/* Send one datagram. False: there is nothing to send, or no room for its answer. */
+static bool send_datagram(struct lane *lane)
+{
+	struct paxos_call *calls[CALLS_MAX + PAXOS_KV_TXNS_MAX], *call;
+	struct iovec parts[MESSAGES_MAX];
 	struct msghdr datagram = { .msg_iov = parts };
-	size_t bytes = 0, n = 0, length;
+	size_t bytes = 0, n = 0, together;
 	uint64_t now = 0;
 	int error;
 
-	while (n < BATCH && (call = TAILQ_FIRST(&lane->queue)) &&
-	       fits(lane, lane->used, call->cost)) {
+	while (n < CALLS_MAX && datagram.msg_iovlen < MESSAGES_MAX &&
+	       (call = TAILQ_FIRST(&lane->queue)) && lane_fits(lane, lane->used, call->cost)) {
 		encode_options(call);
-		length = call_message(call)->header->nlmsg_len;
-		if (n && bytes + length > BATCH_BYTES)
+		if (n && bytes + call_message(call)->header->nlmsg_len > DATAGRAM_SIZE)
 			break;
 		now = now ?: client_now();
 		/* With no time left, a certain "not done" would become unknown. */
@@ -310,18 +319,18 @@ static bool send_batch(struct lane *lane)
 			client_wake(call, 0);
 			continue;
 		}
-		parts[n] = (struct iovec){ depart(call, now), length };
-		batch[n++] = call;
-		bytes += length;
+		together = batch_gather(lane, calls + n, DATAGRAM_SIZE - bytes, now);
+		parts[datagram.msg_iovlen] = depart_together(calls + n, together, bytes, now);
+		bytes += parts[datagram.msg_iovlen++].iov_len;
+		n += together;
 	}
-	datagram.msg_iovlen = n;
 	if (!n || sendmsg(mnl_socket_get_fd(lane->socket), &datagram,
 			  MSG_NOSIGNAL) >= 0)
 		return n;
 	/* The kernel has seen none of them. */
 	error = errno == ENOBUFS || errno == EINTR ? -ENOMEM : -errno;
 	while (n--) {
-		call = batch[n];
+		call = calls[n];
 		lane_leave(call);
 		call_refused(call, error, error != -EMSGSIZE ? NULL :
 			     call->flags & PAXOS_F_BULK ? SEND_BUFFER_BULK : SEND_BUFFER_SMALL);
@@ -335,7 +344,7 @@ void paxos_client_flush(struct paxos_client *client)
 
 	while (client->unflushed) {
 		i = __builtin_ctzll(client->unflushed);
-		while (send_batch(&client->lanes[i]))
+		while (send_datagram(&client->lanes[i]))
 			;
 		client->unflushed &= ~(1ULL << i);
 	}
@@ -347,15 +356,27 @@ bool paxos_client_unflushed(const struct paxos_client *client)
 	return client->unflushed && !client->dispatching;
 }
 
-static void take(struct paxos_client *client, const struct nlmsghdr *answer)
+static struct paxos_call *sent(struct paxos_client *client, uint32_t seq)
 {
 	struct paxos_call *call;
 
-	LIST_FOREACH(call, &client->sent[answer->nlmsg_seq % SEQ_BUCKETS], chain)
-		if (call->seq == answer->nlmsg_seq) {
+	LIST_FOREACH(call, &client->sent[seq % SEQ_BUCKETS], chain)
+		if (call->seq == seq)
+			break;
+	return call;
+}
+
+static void take(struct paxos_client *client, const struct nlmsghdr *answer)
+{
+	struct paxos_call *call = sent(client, answer->nlmsg_seq);
+	const unsigned int followers = call && batch_refused(call, answer) ? call->followers : 0;
+	unsigned int i;
+
+	for (i = 0; i <= followers; i++) {
+		call = i ? sent(client, answer->nlmsg_seq + i) : call;
+		if (call)
 			call_answered(call, answer);
-			return;
-		}
+	}
 }
 
 /*

@@ -301,6 +301,7 @@ struct paxos_pair {
  * @failed: 1 + the position in its section of the compare after a REQUIRE that failed;
  *	0: none did
  * @pushed: in seconds since 1970, by the clock of the host that pushed; 0: unknown
+ * @lead: of BARRIER and INFO: how far @revision is above its slot of the log
  * See enum paxos_op for the others.
  */
 struct paxos_result {
@@ -326,6 +327,7 @@ struct paxos_result {
 	uint8_t held[PAXOS_KV_NESTS_MAX / 8];
 	uint32_t failed;
 	uint64_t deliveries, delayed, dead, pushed;
+	uint64_t lead;
 };
 
 /*
@@ -387,7 +389,8 @@ int paxos_client_fd(const struct paxos_client *client);
 int paxos_client_dispatch(struct paxos_client *client, int timeout);
 /*
  * With @batch, a request that is submitted while others are in flight waits for the
- * next flush or dispatch, so that one system call sends many.
+ * next flush or dispatch, so that one system call sends many, and small transactions
+ * share a slot of the log.
  */
 void paxos_client_set_batch(struct paxos_client *client, bool batch);
 void paxos_client_flush(struct paxos_client *client);

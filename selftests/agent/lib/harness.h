@@ -40,6 +40,7 @@ struct fault {
  * @draw: may set @fault, before each datagram
  * @buffer: the largest buffer that a new socket gets
  * @requests: how many came of each command; @sends: in how many datagrams
+ * @batched: transactions that came in batches. They count as requests, too
  * @received: bytes of all answers
  * @held: requests that wait for release()
  */
@@ -47,7 +48,7 @@ struct kernel {
 	struct fault fault;
 	void (*draw)(void);
 	size_t buffer, received;
-	unsigned int requests[256], sends, held;
+	unsigned int requests[256], sends, held, batched;
 };
 
 extern struct kernel kernel;

@@ -128,7 +128,8 @@ static bool is_hit(const struct nlmsghdr *header)
 	const unsigned int cmd = command_of(header);
 	struct fault *fault = &kernel.fault;
 
-	if (!cmd || !fault->times || (fault->cmd && fault->cmd != cmd))
+	if (!cmd || !fault->times || (fault->cmd && fault->cmd != cmd &&
+				      (fault->cmd != PAXOS_KV_CMD_TXN || cmd != PAXOS_KV_CMD_TXNS)))
 		return false;
 	fault->times--;
 	return true;
@@ -140,13 +141,27 @@ static void overrun(struct port *port)
 	changed(port);
 }
 
+static void count(const struct nlmsghdr *header)
+{
+	const struct nlattr *attr;
+	unsigned int n = 1;
+
+	kernel.requests[command_of(header)]++;
+	if (command_of(header) != PAXOS_KV_CMD_TXNS)
+		return;
+	mnl_attr_for_each(attr, header, GENL_HDRLEN)
+		n += attr->nla_type == PAXOS_KV_A_NEXT;
+	kernel.requests[PAXOS_KV_CMD_TXN] += n;
+	kernel.batched += n;
+}
+
 static void take(struct port *port, const struct nlmsghdr *header)
 {
 	const struct fault *fault = &kernel.fault;
 	const enum fault_kind kind =
 		fault->kind != FAULT_SEND && is_hit(header) ? fault->kind : FAULT_NONE;
 
-	kernel.requests[command_of(header)]++;
+	count(header);
 	if (kind >= FAULT_UNKNOWN && kind <= FAULT_SILENCE)
 		run_unheard(header);
 	switch (kind) {

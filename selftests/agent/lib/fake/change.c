@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The commands that become entries, as in kmod/kv/netlink/change.c and call.c. */
+#include <string.h>
 #include <linux/paxos_keys.h>
 #include "fake.h"
 #include "kv/core/inherited.h"
@@ -234,6 +235,38 @@ int change_txn(struct request *request)
 	return propose(request, &writer);
 }
 
+/* Each becomes a request of its own. Where the module would refuse all, only that one is not chosen. */
+int change_txns(struct request *request)
+{
+	static u64 memory[2 * KV_ENTRY_MAX / sizeof(u64)];
+	struct nlmsghdr *header = memcpy(memory, request->header, NLMSG_LENGTH(GENL_HDRLEN));
+	const struct nlattr *attr = mnl_nlmsg_get_payload_offset(request->header, GENL_HDRLEN);
+	const void *end = mnl_nlmsg_get_payload_tail(request->header);
+	struct request txn = *request;
+
+	if (request->header->nlmsg_len > sizeof(memory))
+		return refuse(request, -EMSGSIZE, "the batch is too large");
+	header->nlmsg_len = NLMSG_LENGTH(GENL_HDRLEN);
+	header->nlmsg_flags &= ~NLM_F_ACK;
+	txn.header = header;
+	for (;; attr = mnl_attr_next(attr)) {
+		const int type = (const void *)attr < end ? mnl_attr_get_type(attr) : PAXOS_KV_A_NEXT;
+		int result;
+
+		if (type == PAXOS_KV_A_ITEM)
+			memcpy(mnl_nlmsg_put_extra_header(header, attr->nla_len), attr, attr->nla_len);
+		if (type != PAXOS_KV_A_NEXT)
+			continue;
+		result = change_txn(&txn);
+		if (result && result != LATER && result != -ENOBUFS)
+			say_outcome(request->port, header, PAXOS_NL_OUTCOME_NOT_CHOSEN);
+		if ((const void *)attr >= end)
+			return 0;
+		header->nlmsg_len = NLMSG_LENGTH(GENL_HDRLEN);
+		header->nlmsg_seq++;
+	}
+}
+
 static bool ram_holds(const struct kv_store *store, u64 limit)
 {
 	return store_ram_holds(fake.ram >> 20, limit) || limit <= store->limit;
@@ -273,7 +306,7 @@ int change_numbers(struct request *request)
 		chosen = request->attrs[PAXOS_KV_A_LEASE];
 	if (chosen && !(number(chosen) & KV_LEASE_CHOSEN))
 		return refuse(request, -EINVAL,
-			      "ids below 2^63 are reserved for slots");
+			      "ids below 2^63 are reserved for revisions");
 	if (type == KV_COMPACT)
 		type = KV_COMPACT_BELOW;
 	kv_entry_numbers(&writer, type, number(attr), number(chosen) ?: how);

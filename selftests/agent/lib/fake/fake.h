@@ -271,6 +271,7 @@ int group_propose(struct request *request);
 int group_barrier(struct request *request);
 int group_log(struct request *request);
 int change_txn(struct request *request);
+int change_txns(struct request *request);
 int change_numbers(struct request *request);
 int change_history(struct request *request);
 int read_range(struct request *request, struct kv_range *range);

@@ -59,10 +59,17 @@ void run_unheard(const struct nlmsghdr *header)
 void say_outcome(struct port *port, const struct nlmsghdr *header, u8 outcome)
 {
 	struct nlmsghdr *answer = answer_begin(header);
+	const struct nlattr *attr;
 
 	mnl_attr_put_u8(answer, header->nlmsg_type == fake.log_family ?
 			PAXOS_A_OUTCOME : PAXOS_KV_A_OUTCOME, outcome);
 	port_send(port, answer);
+	/* to each transaction of a batch */
+	mnl_attr_for_each(attr, header, GENL_HDRLEN)
+		if (header->nlmsg_type == fake.kv_family && attr->nla_type == PAXOS_KV_A_NEXT) {
+			answer->nlmsg_seq++;
+			port_send(port, answer);
+		}
 }
 
 static unsigned int draw(struct host *host, unsigned int below)
@@ -121,6 +128,11 @@ void faults_request(struct port *port, const struct nlmsghdr *header)
 	struct host *host = &hosts[port->member];
 	const struct rule *rule = host->rules, *end = rule + host->n_rules;
 
+	/* Faults are for single transactions, which the library then sends. */
+	if (host->n_rules && header->nlmsg_type == fake.kv_family && generic->cmd == PAXOS_KV_CMD_TXNS) {
+		port_ack(port, header, -EBUSY, "no batches while there are faults");
+		return;
+	}
 	while (rule < end && (header->nlmsg_type != fake.kv_family || rule->cmd != generic->cmd ||
 			      draw(host, 100) >= rule->percent))
 		rule++;

@@ -11,6 +11,7 @@ struct command {
 
 static const struct command kv_commands[PAXOS_KV_CMD_MAX + 1] = {
 	[PAXOS_KV_CMD_TXN] = { change_txn, true, true },
+	[PAXOS_KV_CMD_TXNS] = { change_txns, true, true },
 	[PAXOS_KV_CMD_GRANT] = { change_numbers, true, true },
 	[PAXOS_KV_CMD_KEEP] = { change_numbers, true, true },
 	[PAXOS_KV_CMD_REVOKE] = { change_numbers, true, true },
