@@ -11,7 +11,7 @@
 
 _Static_assert(BACKUP_PIECE % SEAL_ALIGN == 0, "the zeros are in one piece");
 
-int backup_open(struct backup *backup, uint64_t least, const atomic_bool *cancelled)
+int backup_open(struct backup *backup, uint64_t least, uint64_t lead, const atomic_bool *cancelled)
 {
 	const struct broker_request request = { .op = BROKER_SNAPSHOT, .cancelled = cancelled };
 	const size_t size = sizeof(backup->error);
@@ -24,12 +24,12 @@ int backup_open(struct backup *backup, uint64_t least, const atomic_bool *cancel
 	if (answer.error)
 		return wrong(error, size, "%s",
 			     answer.text[0] ? answer.text : strerror(answer.error));
-	if (answer.number < least)
+	if (answer.number + lead < least)
 		return wrong(error, size,
 			     "this host's snapshot is incomplete: see paxosctl status");
 	if (fstat(backup->fd, &status))
 		return wrong(error, size, "cannot read it: %s", strerror(errno));
-	backup->slot = answer.number;
+	backup->revision = answer.number + lead;
 	backup->size = status.st_size;
 	backup->left = seal_hash_offset(backup->size);
 	backup->ended = false;

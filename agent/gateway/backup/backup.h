@@ -17,7 +17,7 @@
 
 /**
  * struct backup - one that is being read
- * @slot: it holds the state after this slot
+ * @revision: it holds the state after this one, or a later one
  * @size: of the agent's file
  * @left: bytes before the hash that have not been read yet
  * @hash: of all pieces so far
@@ -27,7 +27,7 @@
  */
 struct backup {
 	int fd;
-	uint64_t slot;
+	uint64_t revision;
 	uint64_t size;
 	uint64_t left;
 	crypto_hash_sha256_state hash;
@@ -37,8 +37,8 @@ struct backup {
 	char error[640];
 };
 
-/* It must include the slot @least. backup_close() follows in either case. */
-int backup_open(struct backup *backup, uint64_t least, const atomic_bool *cancelled);
+/* It must include the revision @least, which has this @lead. backup_close() follows in either case. */
+int backup_open(struct backup *backup, uint64_t least, uint64_t lead, const atomic_bool *cancelled);
 int backup_read(struct backup *backup);
 void backup_close(struct backup *backup);
 

@@ -19,7 +19,7 @@
  * @call: NULL: it has ended
  * @worker: started when it is first needed
  * @stalled: a timer that exists while the client has no room
- * @least: the revision of the barrier
+ * @least, @lead: the revision of the barrier, and its lead
  * @busy: this transfer is in use
  * @working: @job has been added, so the worker owns @failed and @backup
  */
@@ -30,7 +30,7 @@ struct transfer {
 	const struct transfer_ops *ops;
 	struct worker *worker;
 	sd_event_source *stalled;
-	uint64_t least;
+	uint64_t least, lead;
 	bool busy;
 	bool working;
 	bool failed;
@@ -103,7 +103,8 @@ static void run_open(struct job *job)
 {
 	struct transfer *transfer = transfer_of(job);
 
-	transfer->failed = backup_open(&transfer->backup, transfer->least, &job->cancelled) ||
+	transfer->failed = backup_open(&transfer->backup, transfer->least, transfer->lead,
+				       &job->cancelled) ||
 			   backup_read(&transfer->backup);
 }
 
@@ -158,6 +159,7 @@ static void take_barrier(struct store_call *ask, const struct paxos_result *answ
 		return;
 	}
 	transfer->least = answer->revision;
+	transfer->lead = answer->lead;
 	start_job(transfer, run_open, send_piece);
 }
 

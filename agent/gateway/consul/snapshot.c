@@ -68,7 +68,7 @@ static void archive_end(struct http1 *http1, const struct backup *backup, uint64
 	uint8_t hash[SEAL_HASH];
 
 	archive_send(http1, zeros, BLOCK - SEAL_HASH);
-	archive_header(http1, "meta.json", sprintf(meta, META, backup->slot, size));
+	archive_header(http1, "meta.json", sprintf(meta, META, backup->revision, size));
 	archive_send(http1, meta, BLOCK);
 	crypto_hash_sha256(hash, (const uint8_t *)meta, strlen(meta));
 	sodium_bin2hex(hex[0], HEX_SIZE, hash, sizeof(hash));
@@ -88,7 +88,7 @@ static void snapshot_send(struct call *call, const struct backup *backup)
 	struct http1 *http1 = request->http1;
 
 	if (!http1->begun) {
-		request->index = backup->slot;
+		request->index = backup->revision;
 		reply_head(request, 200, "application/x-gzip", -1, false);
 		archive_header(http1, "state.bin", size);
 	}

@@ -56,11 +56,11 @@ static void answer_status(struct store_call *ask,
 
 	if (answer_failed(call, answer))
 		return;
-	response.raft_applied_index = answer->revision;
+	response.raft_applied_index = answer->revision - answer->lead;
 	/* The group was looked at earlier, and what was applied had been chosen. */
 	response.raft_index = group->commit > response.raft_applied_index ?
 				      group->commit : response.raft_applied_index;
-	response.header = answer_header(gateway, response.raft_applied_index);
+	response.header = answer_header(gateway, answer->revision);
 	response.db_size = answer->info.used;
 	response.db_size_in_use = alarm_in_use(answer);
 	if (!group->leader)

@@ -33,6 +33,7 @@ static void take_state(struct store_call *ask, const struct paxos_result *answer
 	step_end(&probe->state, answer->error, answer->text);
 	probe->group = store_group(probe->gateway->store);
 	probe->revision = answer->revision;
+	probe->slot = answer->revision - answer->lead;
 	probe->compacted = answer->info.compacted;
 	probe->used = answer->info.used;
 	probe->in_use = alarm_in_use(answer);

@@ -30,7 +30,7 @@ struct probe_step {
  * @group: as it was at the end
  * @deaf: see store_deaf()
  * @keys: with PROBE_COUNT, unless @local failed
- * @revision, @compacted, @used, @in_use, @limit, @alarm: unless @state failed
+ * @revision, its @slot, @compacted, @used, @in_use, @limit, @alarm: unless @state failed
  */
 struct probe {
 	struct gateway *gateway;
@@ -40,7 +40,7 @@ struct probe {
 
 	const struct group *group;
 	uint64_t keys;
-	uint64_t revision, compacted, used, in_use, limit;
+	uint64_t revision, slot, compacted, used, in_use, limit;
 	bool alarm, deaf;
 };
 

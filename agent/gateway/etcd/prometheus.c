@@ -65,9 +65,9 @@ static void add_store(struct metrics_page *page, const struct probe *probe)
 	/* The group may have been read earlier, and what is applied was chosen. */
 	metrics_single(page, "server_proposals_committed_total", "untyped",
 		       "The last slot that this member knows to be chosen.",
-		       commit > probe->revision ? commit : probe->revision);
+		       commit > probe->slot ? commit : probe->slot);
 	metrics_single(page, "server_proposals_applied_total", "untyped",
-		       "The last slot that this member has applied.", probe->revision);
+		       "The last slot that this member has applied.", probe->slot);
 	add_size(page, probe);
 	metrics_single(page, "debugging_mvcc_current_revision", "gauge",
 		       "The revision of the store on this member.", probe->revision);

@@ -14,7 +14,7 @@ MESSAGE(api_snapshot_response, response_fields);
 static void snapshot_send(struct call *call, const struct backup *backup)
 {
 	call_reply(call, &(struct api_snapshot_response){
-		.header = answer_header(call_gateway(call), backup->slot),
+		.header = answer_header(call_gateway(call), backup->revision),
 		.remaining_bytes = backup->left,
 		.blob = { .at = backup->piece, .length = backup->length },
 	});

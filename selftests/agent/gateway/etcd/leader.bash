@@ -24,7 +24,7 @@ a_group_in_memory_serves_beside_the_durable_one() {
 	delete_new_groups
 }
 
-# The write goes to the leader, and a follower sends the snapshot.
+# The write goes to the leader, and a follower sends the snapshot. Revisions are above slots.
 a_snapshot_restores_into_a_new_cluster() {
 	local host
 	for host in 1 2 3; do
@@ -32,6 +32,7 @@ a_snapshot_restores_into_a_new_cluster() {
 	done
 	guest 'paxosctl campaign --wait -g 1'
 	seq 50000 | at=$one ctl put large
+	guest 'paxosctl bench -g 1 -n 200 -s 8 put >&2 && paxosctl log -g 1 | grep -c "kv: batch"'
 	at=$one ctl put latest acknowledged
 	at=$two ctl snapshot save "$work/backup"
 	[ "$(head -c -32 "$work/backup" | sha256sum | cut -c-64)" = \
