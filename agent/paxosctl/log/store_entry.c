@@ -101,6 +101,20 @@ static void print_txn(const struct kv_entry *entry)
 	}
 }
 
+static void print_batch(const struct kv_entry *batch)
+{
+	struct kv_entry txn;
+	uint32_t at = 0;
+
+	do {
+		print(at ? "; " : "batch: ");
+		if (kv_entry_batched(batch, &at, &txn))
+			print("malformed");
+		else
+			print_txn(&txn);
+	} while (at);
+}
+
 static void print_entry(const void *value, size_t length)
 {
 	char text[DURATION_SIZE];
@@ -115,6 +129,9 @@ static void print_entry(const void *value, size_t length)
 	switch (entry.type) {
 	case KV_TXN:
 		print_txn(&entry);
+		break;
+	case KV_TXNS:
+		print_batch(&entry);
 		break;
 	case KV_GRANT:
 		print("lease grant %s",

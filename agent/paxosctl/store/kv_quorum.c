@@ -51,8 +51,8 @@ static bool same(const struct kv_held *one, const struct kv_held *other)
 }
 
 /*
- * A member that has applied fewer slots may have an older answer. But if it has
- * applied the slot of the latest value, it must have the same answer, or one of
+ * A member that has applied fewer revisions may have an older answer. But if it has
+ * applied the revision of the latest value, it must have the same answer, or one of
  * the two is wrong.
  */
 static bool conflicts(const struct answers *answers,
@@ -167,7 +167,7 @@ static void row(struct table *table, const struct answers *answers,
 	else
 		state = "older";
 	if (slot && answer->applied < slot && *state != 'C')
-		table_cell(table, "%s, %" PRIu64 " slots behind", state,
+		table_cell(table, "%s, %" PRIu64 " revisions behind", state,
 			   slot - answer->applied);
 	else
 		table_cell(table, "%s", state);

@@ -40,6 +40,21 @@ static void expect(const char *text)
 	free(found);
 }
 
+static void a_batch_shows_each_transaction(void **state)
+{
+	uint8_t one[64];
+	struct kv_writer txn = { .bytes = one };
+
+	(void)state;
+	kv_entry_txn(&txn);
+	kv_entry_item(&txn, KV_THEN, &(struct kv_item){ .what = KV_DELETE, .key = one, .key_len = 1 });
+	kv_entry_batch(&writer);
+	for (int i = 0; i < 3; i++)
+		kv_entry_append(&writer, &txn);
+	writer.len--;
+	expect("batch: del P; del P; malformed");
+}
+
 static void operations_read_as_they_were_typed(void **state)
 {
 	(void)state;
@@ -129,6 +144,7 @@ int test_entry(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(operations_read_as_they_were_typed),
+		TEST(a_batch_shows_each_transaction),
 		TEST(shared_keeps_and_fragments_say_what_they_are),
 		TEST(what_cannot_be_read_is_said_to_be_so),
 	};

@@ -91,7 +91,7 @@ static void who_is_behind_is_no_conflict(void **state)
 	answer(8, 4, "old");
 	answer(12, 9, "new");
 	assert_int_equal(shown(12), EXIT_FINE);
-	in_order(output(), "new    latest", "old    older, 4 slots behind",
+	in_order(output(), "new    latest", "old    older, 4 revisions behind",
 		 "new    latest");
 	/* It was deleted since, or is not there yet. */
 	answer(12, 0, NULL);
