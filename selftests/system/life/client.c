@@ -8,6 +8,7 @@
  *	client flood N [SIZE]	keeps N proposals under way for ever, whatever becomes of them
  *	client import N SIZE KEYS MS	keeps N puts under way for so long; prints bytes a second, and failures
  *	client timed MS [RESERVE]	writes a small key now and then for so long; prints the longest write in ms
+ *	client batch N [SIZE]	makes N transactions at once, which read a key of SIZE bytes
  *	client put KEY	writes one large value
  *	client leases N	keeps N leases of 3 s in quick succession, five times
  *	client lock	takes and releases a lock for ever
@@ -140,9 +141,13 @@ static void write_bulk(void)
 {
 	static char bytes[VALUE_MAX];
 	const struct paxos_bytes value = { bytes, 1 + draw(settings.value_size) };
+	const uint64_t begun = world_now;
+	const struct paxos_result *result;
 
 	draw_bytes(bytes, 64);
-	paxos_call(client, &(struct paxos_request){ .op = PAXOS_OP_PROPOSE, .value = value });
+	result = paxos_call(client, &(struct paxos_request){ .op = PAXOS_OP_PROPOSE, .value = value });
+	if (!result->error)
+		ledger_precedes(begun, result->revision);
 }
 
 static void call_register(unsigned int number, enum kind kind)
@@ -172,6 +177,106 @@ static void use_register(void)
 	const unsigned int number = draw(REGISTERS);
 
 	call_register(number, draw(2) ? GET : seen[number] && draw(2) ? CAS : PUT);
+}
+
+/* One of several transactions that are under way at once. */
+struct together {
+	enum { TO_LEDGER, TO_REGISTER, TO_READ, TO_FAIL, TO_KINDS } kind;
+	uint64_t number, revision;
+	struct call call;
+	int error;
+};
+
+static unsigned int together_open;
+
+static void together_ends(void *context, const struct paxos_result *result)
+{
+	struct together *one = context;
+
+	together_open--;
+	one->error = result->error;
+	one->revision = result->revision;
+	if (one->kind == TO_LEDGER)
+		ledger_written(one->number, result->error, result->revision);
+	else if (one->kind == TO_REGISTER)
+		history_return(one->call, result->error, true, 0);
+	if (result->error)
+		return;
+	if (one->kind == TO_FAIL || !result->succeeded ||
+	    (one->kind == TO_LEDGER ? result->n_pairs != 1 || result->pairs->mod != result->revision :
+	     result->n_pairs && (one->kind != TO_READ || result->pairs->mod >= result->revision)))
+		fail("host%u gets the answer to another transaction", this_host->number);
+	one->number = result->n_pairs ? result->pairs->value.length : 0;
+}
+
+static void together_submit(struct together *one, unsigned int place)
+{
+	struct paxos_item items[2] = { paxos_put(PAXOS_KV_SECTION_THEN, paxos_string("batch"),
+						 paxos_string(""), 0) };
+	uint64_t value;
+	char key[32];
+
+	if (one->kind == TO_LEDGER) {
+		one->number = ledger_write();
+		snprintf(key, sizeof(key), LEDGER "%" PRIu64, one->number);
+		items[0] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(key),
+				     ledger_value(one->number, &value), 0);
+	} else if (one->kind == TO_REGISTER) {
+		value = history_new_value();
+		one->call = history_call(place % REGISTERS, PUT, value, 0);
+		snprintf(key, sizeof(key), "register/%u/%u", one->call.era, place % REGISTERS);
+		items[0] = paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(key),
+				     (struct paxos_bytes){ &value, sizeof(value) }, 0);
+	} else if (one->kind == TO_FAIL) {
+		items[0].what = PAXOS_KV_OPERATION_TOUCH;
+		items[0].key = paxos_string("nobody puts this");
+	}
+	items[1] = paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_GET, items[0].key);
+	together_open += !!paxos_submit(client, &(struct paxos_request){
+		.op = PAXOS_OP_TXN,
+		.items = items + (one->kind == TO_READ),
+		.n_items = 1 + (one->kind == TO_LEDGER),
+	}, together_ends, one);
+}
+
+/* The library makes batches of these. Only the first @writes may write, which spares the disks. */
+static struct together *write_together(unsigned int count, unsigned int writes)
+{
+	struct together *all = calloc(count, sizeof(*all));
+	unsigned int i, j;
+
+	paxos_client_set_batch(client, true);
+	for (i = 0; i < count; i++) {
+		all[i].kind = i < writes ? draw(TO_KINDS) : TO_READ;
+		together_submit(&all[i], i);
+	}
+	while (together_open)
+		paxos_client_dispatch(client, -1);
+	paxos_client_set_batch(client, false);
+	if (all[1].error == PAXOS_UNKNOWN && all[2].error == PAXOS_UNKNOWN)
+		reached("a batch has an unknown outcome");
+	for (i = 0; i < count; i++)
+		for (j = 0; j < i; j++)
+			if (!all[i].error && !all[j].error && all[i].revision == all[j].revision)
+				fail("two transactions on host%u have one revision", this_host->number);
+	return all;
+}
+
+static int batch(unsigned int count, unsigned int size)
+{
+	static const char bytes[VALUE_MAX];
+	struct together *all;
+	unsigned int i;
+
+	if (size && put("batch", (struct paxos_bytes){ bytes, size })->error)
+		return 1;
+	all = write_together(count, 0);
+	for (i = 0; i < count; i++)
+		if (all[i].error || all[i].number != size)
+			fail("transaction %u has error %d, and finds %" PRIu64 " bytes", i, all[i].error,
+			     all[i].number);
+	free(all);
+	return 0;
 }
 
 static int put_large(const char *key)
@@ -213,6 +318,8 @@ static void use_keys(void)
 			calls[draw(COUNT(calls))]();
 		if (one_in(8))
 			use_queue();
+		if (settings.batches && one_in(8))
+			free(write_together(one_in(8) ? 3 + draw(140) : 3 + draw(4), 5));
 	}
 }
 
@@ -481,6 +588,8 @@ int main(int argc, char **argv)
 		return import(atoi(argv[2]), atoi(argv[3]), atoi(argv[4]), atoi(argv[5]) * MILLISECOND);
 	if (!strcmp(argv[1], "timed"))
 		return write_timed(atoi(argv[2]) * MILLISECOND, argc > 3 ? atoi(argv[3]) : 0);
+	if (!strcmp(argv[1], "batch"))
+		return batch(atoi(argv[2]), argc > 3 ? atoi(argv[3]) : 0);
 	if (!strcmp(argv[1], "put"))
 		return put_large(argv[2]) ? 1 : 0;
 	if (!strcmp(argv[1], "leases"))

@@ -14,11 +14,14 @@ unsigned int history_era;
 
 static struct track registers[REGISTERS];
 
-/* @since: when it was acknowledged, or first seen. Until then, @revision is the one to exceed. */
+/*
+ * @since: when it was acknowledged, or first seen. Until then, @revision is the one to exceed.
+ * @slot: 0, or one that is later than its own
+ */
 static struct ledger_key {
 	enum { POSSIBLE, REQUIRED, FORBIDDEN } state;
 	unsigned int era, host;
-	uint64_t since, revision, begun;
+	uint64_t since, revision, begun, slot;
 	unsigned int boot;
 } *ledger;
 static uint64_t ledger_size, highest_revision;
@@ -141,6 +144,15 @@ void ledger_written(uint64_t number, int error, uint64_t revision)
 	highest_revision = !error && revision > highest_revision ? revision : highest_revision;
 }
 
+void ledger_precedes(uint64_t time, uint64_t slot)
+{
+	struct ledger_key *key;
+
+	for (key = ledger + ledger_size; key > ledger && !key[-1].slot; key--)
+		if (key[-1].state == REQUIRED && key[-1].since < time && key[-1].era == history_era)
+			key[-1].slot = slot;
+}
+
 void ledger_compare(uint64_t since, const uint64_t *keys, size_t n)
 {
 	bool *present = calloc(ledger_size + 1, sizeof(*present));
@@ -227,13 +239,14 @@ void history_revert(const struct host *host, uint64_t time)
 	track_add(last_track, again);
 }
 
-void history_cut(uint64_t time, uint64_t revision)
+void history_cut(uint64_t time, uint64_t slot)
 {
 	struct ledger_key *key;
 
 	history_check();
 	for (key = ledger; key < ledger + ledger_size; key++)
-		if (key->state == REQUIRED && key->since >= time && key->revision > revision)
+		if (key->state == REQUIRED && key->since >= time && key->revision > slot &&
+		    (!key->slot || key->slot > slot))
 			key->state = POSSIBLE;
 	holder.until = 0;
 }

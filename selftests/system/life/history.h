@@ -27,6 +27,8 @@ void history_return(struct call call, int error, bool succeeded, uint64_t found)
 /* The ledger: keys that are written once, and never deleted. */
 uint64_t ledger_write(void);
 void ledger_written(uint64_t key, int error, uint64_t revision);
+/* All keys that were acknowledged before @time are in slots below @slot. */
+void ledger_precedes(uint64_t time, uint64_t slot);
 /* A linearizable list of it, which began at @since, has exactly these @keys. */
 void ledger_compare(uint64_t since, const uint64_t *keys, size_t n);
 
@@ -43,9 +45,9 @@ void history_revert(const struct host *host, uint64_t time);
 /* The registers must be linearizable. */
 void history_check(void);
 /*
- * Only those writes must survive that were acknowledged before @time, or have a
- * revision up to @revision.
+ * Only those writes must survive that were acknowledged before @time, or are known to be
+ * in a slot up to @slot. None is above its revision.
  */
-void history_cut(uint64_t time, uint64_t revision);
+void history_cut(uint64_t time, uint64_t slot);
 
 #endif

@@ -81,6 +81,7 @@ static void draw_settings(struct step *step)
 	settings.value_size = ONE_OF(step, 100, 3000, 3000, 20000);
 	settings.one_file = pick(step, 3);
 	settings.manual = !pick(step, 5);
+	settings.batches = pick(step, 3);
 	settings.default_encryption = !pick(step, 3);
 }
 

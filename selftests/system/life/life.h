@@ -57,6 +57,7 @@ struct step {
  * With @default_encryption, the files have no Encryption line.
  * With @never_paused, the hosts keep the promise of NeverPaused. For @holders, see struct holder.
  * No runbook leaves fewer than @voters_min voters. @imported: a bulk writer has used the store.
+ * With @batches, clients also make several transactions at once.
  */
 extern struct settings {
 	unsigned int founders, newcomers, voters_min;
@@ -64,6 +65,7 @@ extern struct settings {
 	uint64_t capacity, think;
 	unsigned int value_size, ballast;
 	bool one_file, manual, default_encryption, never_paused, holders, leaderless, imported;
+	bool batches;
 } settings;
 
 static inline uint64_t pick(struct step *step, uint64_t bound)

@@ -13,6 +13,7 @@ static const struct path common[] = {
 	{ "contiguous memory is refused" },
 	{ "a command is interrupted" },
 	{ "a write has an unknown outcome" },
+	{ "a batch has an unknown outcome" },
 	{ "a lock passes to another host" },
 	{ "an item is delivered again" },
 	{ "a lock is lost" },

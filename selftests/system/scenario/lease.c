@@ -30,12 +30,13 @@ static bool log_has(unsigned int host, const char *words)
 	return strstr(look(NODE(host), "paxosctl log")->out.text, words);
 }
 
-/* The agent writes the store's limit once that is in use. */
+/* The agent writes the store's limit once that is in use. Revisions are far from slots. */
 static void found_idle(const char *lines)
 {
 	found(3, lines);
 	ON(1, "paxosctl kv put first key");
 	UNTIL(log_has(1, "kv: limit"));
+	ON(1, "client batch 300");
 }
 
 static struct lease *grant(unsigned int host)
