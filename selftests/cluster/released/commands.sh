@@ -389,9 +389,9 @@ a_new_host_joins_released_agents_and_repairs_its_log_from_them() {
 	[ ! -e "$PAXOS_RUN/hosts" ] || cluster down
 	install_programs released
 	cluster up 2 --minimal --set Election=no
-	install_programs today
 	lead 1
 	until_true ctl 1 level "$T" 6
+	install_programs today
 	cluster grow
 	cluster start 3
 	ctl 1 member promote "$T" 3
