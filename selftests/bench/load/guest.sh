@@ -128,6 +128,19 @@ part_library() {
 	' $tracing/trace
 }
 
+# The store and the log are small, so that each host compacts and takes snapshots meanwhile.
+part_sustained() {
+	local before
+	paxos_start 3 $lan '/^Key/s/$/\nSnapshotAfter = 4M/'
+	await 30 at 1 build/paxosctl kv limit 8M
+	before=$(snapshots)
+	spread 256 scatter -e
+	measure sustained 256 100000
+	[[ $divisor -gt 1 || $(snapshots) -ge $((before + 3)) ]] || echo 'failed sustained: no snapshots'
+}
+
+snapshots() { awk '/snapshot at slot/ { n++ } END { print n + 0 }' /run/agents; }
+
 part_gateways() {
 	local host
 	gateway_start $lan

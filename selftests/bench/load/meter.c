@@ -6,9 +6,9 @@
  *
  *   -t	switch tracing on while measuring
  *
- * Prints REQUESTS PER-SECOND INSTRUCTIONS PACKETS P50-NS P99-NS, and the requests and P50-NS of each
- * TALLY (client/tally.h). Instructions and packets are per request. Without a TALLY, each second
- * counts as a request.
+ * Prints REQUESTS PER-SECOND INSTRUCTIONS PACKETS P50-NS P99-NS, the requests and P50-NS of each
+ * TALLY (client/tally.h), and P99.9-NS. Instructions and packets are per request. Without a TALLY,
+ * each second counts as a request.
  */
 #include <sched.h>
 #include <stdlib.h>
@@ -104,6 +104,7 @@ static void print_latencies(const struct reading *from, const struct reading *to
 	printf(" %.0f %.0f", (double)samples[n / 2], (double)samples[n * 99 / 100]);
 	for (int i = 0; i < n_tallies; i++)
 		printf(" %.0f %.0f", (double)(to->done[i] - from->done[i]), (double)medians[i]);
+	printf(" %.0f", (double)samples[n * 999 / 1000]);
 	free(samples);
 }
 

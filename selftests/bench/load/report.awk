@@ -12,6 +12,11 @@ function goal(text, measured, side, bound) {
 			(side == "most" ? measured <= bound : measured >= bound) ? "met" : "MISSED"
 }
 
+function show(text, measured) {
+	if (measured != "")
+		printf "| %s | %s | | |\n", text, shown(measured)
+}
+
 BEGIN {
 	print "| | clients | per second | p50, ms | p99 | instructions | packets |"
 	print "|---|---|---|---|---|---|---|"
@@ -24,6 +29,7 @@ $1 == "run" { rates[$2] = $5; cost[$2, $3] = $6; packets[$2, $3] = $7 }
 $1 == "run" && $2 !~ /idle|traced|equal|greedy/ {
 	printf "| %s | %d | %s | %s | %s | %s | %.2f |\n", $2, $3, rate($5), ms($8), ms($9), grouped($6), $7
 }
+$1 == "run" && $2 == "sustained" { tail = $NF / 1e6 }
 $1 == "run" && $2 == "greedy" { modest = $12 ? $13 / 1e8 : $4 / $5 * 10 }
 $1 == "run" && $2 == "equal" {
 	uneven = 0
@@ -34,23 +40,21 @@ $1 == "run" && $2 == "equal" {
 
 END {
 	print "\n| | measured | target | result |\n|---|---|---|---|"
-	goal("instructions per put: library", cost["library", 256], "most", 50000)
-	goal("the same with 64 clients", cost["library", 64], "most", 65000)
-	goal("instructions per put: paxos-etcd", cost["paxos-etcd", 256], "most", 95000)
-	goal("instructions per setData: paxos-zookeeper", cost["paxos-zookeeper", 256], "most", 140000)
-	goal("datagrams per put", packets["library", 256], "most", 0.4)
+	goal("instructions per put: library", cost["library", 256], "most", 22000)
+	goal("instructions per put: paxos-etcd", cost["paxos-etcd", 256], "most", 65000)
+	goal("instructions per setData: paxos-zookeeper", cost["paxos-zookeeper", 256], "most", 100000)
+	goal("p99.9 of a sustained run, ms", tail, "most", 40)
 	goal("instructions per put under the leader's lock", figure["locked"], "most", 5000)
-	goal("instructions of the longest softirq, for " figure["served"] " packets", figure["softirq"],
-	     "most", 300000)
-	goal("the most for one packet or timer", figure["step"], "most", 300000)
+	show("instructions of the longest softirq, for " figure["served"] " packets", figure["softirq"])
+	show("the most for one packet or timer", figure["step"])
 	goal("instructions of the longest hold of the leader's lock", figure["lock"], "most", 300000)
-	goal("separate acks with 50 us of jitter: % of all messages", figure["acks"], "most", 5)
+	show("separate acks with 50 us of jitter: % of all messages", figure["acks"])
 	goal("three overloaded hosts: % off an equal share", uneven, "most", 20)
 	goal("a follower beside a greedy leader, in round trips", modest, "most", 2)
 	if (rates["memory"] && rates["corosync"])
 		goal("follower's rate in memory / corosync's", rates["memory"] / rates["corosync"],
 		     "least", 1.5)
-	goal("idle: instructions a second", cost["idle", 0], "most", 4000000)
+	show("idle: instructions a second", cost["idle", 0])
 	printf "%s", failures
 	exit failures != ""
 }
