@@ -19,6 +19,7 @@
 
 static struct mnl_socket *root;
 static struct nlmsghdr *message;
+static bool batches;	/* its feature level has them */
 static uint64_t numbers[PAXOS_KV_A_MAX + 1];	/* of the last answer to @root */
 
 static void begin(struct fuzz *fuzz, unsigned int family, uint8_t cmd)
@@ -112,10 +113,10 @@ static void make_group(struct fuzz *fuzz)
 	do
 		timed(fuzz, PAXOS_KV_CMD_BARRIER, TIMEOUT_MS);
 	while (ask(fuzz, root, "") == -ENOLINK);
-	/* For all operations of a transaction. */
+	/* From level 4, for all operations of a transaction. */
 	begin(fuzz, 0, PAXOS_CMD_RECONFIGURE);
 	mnl_attr_put_u32(message, PAXOS_A_TIMEOUT, TIMEOUT_MS);
-	mnl_attr_put_u8(message, PAXOS_A_LEVEL, 4);
+	mnl_attr_put_u8(message, PAXOS_A_LEVEL, batches ? 7 : 4);
 	must(fuzz, root, "");
 }
 
@@ -169,24 +170,33 @@ static void be_capable(bool capable)
 		genl_fail("cannot change capabilities: %s", strerror(errno));
 }
 
-/* Replaces @socket with one that keeps to the grant, although its holder is capable again. */
-static void lend(struct fuzz *fuzz, struct mnl_socket **socket)
+/* Its place in the family "paxos_kv". */
+static unsigned int place_of(uint8_t cmd)
 {
 	unsigned int i = 0;
 
+	while (families[1].commands[i].cmd != cmd)
+		i++;
+	return i;
+}
+
+/* Replaces @socket with one that keeps to the grant, although its holder is capable again. */
+static void lend(struct fuzz *fuzz, struct mnl_socket **socket)
+{
 	mnl_socket_close(*socket);
 	*socket = genl_open(&fuzz_ids[0]);
 	begin(fuzz, 1, PAXOS_KV_CMD_LEND);
 	must(fuzz, *socket, "");
-	while (families[1].commands[i].cmd != PAXOS_KV_CMD_LEND)
-		i++;
-	fuzz_answer(fuzz, (void *)received, 0, GROUPS, families[1].first + i);
+	fuzz_answer(fuzz, (void *)received, 0, GROUPS,
+		    families[1].first + place_of(PAXOS_KV_CMD_LEND));
 	be_capable(true);
 }
 
 static void take_answers(struct fuzz *fuzz, struct mnl_socket *socket)
 {
+	const unsigned int batch = families[1].first + place_of(PAXOS_KV_CMD_TXNS);
 	const struct nlmsghdr *answer;
+	uint8_t cmd;
 	int length;
 
 	while ((length = recv(mnl_socket_get_fd(socket), received, sizeof(received),
@@ -194,28 +204,57 @@ static void take_answers(struct fuzz *fuzz, struct mnl_socket *socket)
 		for (answer = (void *)received; mnl_nlmsg_ok(answer, length);
 		     answer = mnl_nlmsg_next(answer, &length)) {
 			check_pairs(answer, "bc");
+			if (answer->nlmsg_type != fuzz_ids[1])
+				continue;
+			cmd = *(uint8_t *)mnl_nlmsg_get_payload(answer);
 			/* The answer to a transaction would make it forget the last lease. */
-			if (answer->nlmsg_type == fuzz_ids[1] &&
-			    *(uint8_t *)mnl_nlmsg_get_payload(answer) != PAXOS_KV_CMD_TXN)
+			if (cmd == PAXOS_KV_CMD_TXNS) {
+				__atomic_fetch_add(&fuzz->totals->ok[batch], 1, __ATOMIC_RELAXED);
+				__atomic_fetch_add(&fuzz->totals->answers[batch], 1, __ATOMIC_RELAXED);
+			} else if (cmd != PAXOS_KV_CMD_TXN) {
 				fuzz_answer(fuzz, answer, 0, GROUPS, families[1].first);
+			}
 		}
+}
+
+/* End a batch with a transaction that the scope allows. */
+static void end_batch(struct nlmsghdr *batch)
+{
+	struct nlattr *nest = mnl_attr_nest_start(batch, PAXOS_KV_A_ITEM);
+
+	mnl_attr_put_u8(batch, PAXOS_KV_A_ITEM_SECTION, PAXOS_KV_SECTION_ELSE);
+	mnl_attr_put_u8(batch, PAXOS_KV_A_ITEM_WHAT, PAXOS_KV_OPERATION_GET);
+	mnl_attr_put_str(batch, PAXOS_KV_A_ITEM_KEY, "c");
+	mnl_attr_nest_end(batch, nest);
 }
 
 static void try_anything(struct fuzz *fuzz, struct mnl_socket *socket)
 {
 	unsigned int i;
 
+	if (batches) {
+		timed(fuzz, PAXOS_KV_CMD_TXNS, TIMEOUT_MS);
+		end_batch(message);
+		mnl_attr_put_u8(message, PAXOS_KV_A_NEXT, 1);
+		end_batch(message);
+		mnl_socket_sendto(socket, message, message->nlmsg_len);
+	}
 	for (i = 0; i < STEPS; i++) {
 		fuzz->right = !one_in(fuzz, 4);
 		fuzz->mistakes = fuzz_draw(fuzz, MISTAKES);
 		fuzz->family = &families[!one_in(fuzz, 8)];
 		fuzz->command = &fuzz->family->commands[one_in(fuzz, 2) ? 0 :
 						fuzz_draw(fuzz, fuzz->family->count)];
+		if (batches && fuzz->family != families && one_in(fuzz, 3))
+			fuzz->command = &fuzz->family->commands[place_of(PAXOS_KV_CMD_TXNS)];
 		/* It would soon be allowed nothing. */
 		if (fuzz->family != families && fuzz->command->cmd == PAXOS_KV_CMD_NARROW &&
 		    i < STEPS - 30)
 			continue;
 		fuzz_build(fuzz, 2);
+		if (fuzz->family != families && fuzz->command->cmd == PAXOS_KV_CMD_TXNS &&
+		    fuzz->message->nlmsg_len < 4096)
+			end_batch(fuzz->message);
 		if (fuzz->verbose)
 			fuzz_print(fuzz, "scope");
 		mnl_socket_sendto(socket, fuzz->message, fuzz->message->nlmsg_len);
@@ -245,7 +284,8 @@ static void check_outside(struct fuzz *fuzz, uint64_t lease, uint64_t planted)
 	mnl_attr_put_u64(message, PAXOS_KV_A_LEASE, lease);
 	mnl_attr_put_u8(message, PAXOS_KV_A_SHOW, PAXOS_KV_SHOW_KEYS);
 	must(fuzz, root, "ad");
-	if (numbers[PAXOS_KV_A_RENEWED] != lease)
+	/* At the level of batches, the leader renews all leases when its reign begins. */
+	if (!batches && numbers[PAXOS_KV_A_RENEWED] != lease)
 		genl_fail("a scope has renewed the lease of another");
 	begin(fuzz, 1, PAXOS_KV_CMD_INFO);
 	must(fuzz, root, "");
@@ -260,6 +300,7 @@ void fuzz_scope(struct fuzz *fuzz)
 	struct mnl_socket *socket;
 	uint64_t lease, planted;
 
+	batches = one_in(fuzz, 2);
 	fuzz->host = 0;
 	fuzz->group = GROUPS;
 	root = genl_open(&fuzz_ids[0]);
