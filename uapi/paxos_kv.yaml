@@ -254,7 +254,7 @@ attribute-sets:
       -
         name: revision
         type: u64
-        doc: A slot of the group's log.
+        doc: Each change has one, which is higher than all before it.
       -
         name: sub
         type: u32
