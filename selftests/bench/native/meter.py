@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
-"""Watches clients that are running, and prints one line of JSON for report.py.
+"""Watches clients that are running, and prints one line of JSON for tables.py.
 
 Client N, from 0, has its tally in /run/tallyN, and the agents log to /run/agents. Times are in
 microseconds. Those of processes and accounts are per request of all clients, in lists by host.

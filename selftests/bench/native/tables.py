@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 # SPDX-License-Identifier: GPL-2.0
-"""Prints the tables of bench-native. usage: report.py FILE, which has the output of part.sh."""
+"""Prints the tables of bench-native. usage: tables.py FILE, which has the output of part.sh."""
 
 import json
 import sys
