@@ -88,9 +88,6 @@ static void batches_count_and_a_cluster_that_was_ahead_of_its_time_gets_a_gap(vo
 	assert_false(advance_is_ahead(tomorrow, 0));
 	assert_int_equal(advance_slot(&about, today - 1000, 0, (TODAY + DAY) * US), tomorrow);
 	assert_int_equal(advance_slot(&about, 0, tomorrow - 1, (TODAY + DAY) * US), tomorrow);
-	/* Each later slot that a host knows of may have been a full batch. */
-	assert_int_equal(advance_bound(&about, 7, 1010), 1007 + 10 * 32);
-	assert_int_equal(advance_bound(&about, 7, 990), 1007);
 	/* The clock has caught up with the backup, but hardly with its cluster. */
 	assert_in_range(advance_slot(&about, tomorrow - 2000, 0, (TODAY + DAY) * US),
 			tomorrow + gap, LUA - 1);

@@ -18,7 +18,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
-#include <linux/paxos_kv.h>
 #include "base/clock.h"
 #include "base/say.h"
 #include "runtime/progress.h"
@@ -63,11 +62,6 @@ bool advance_is_ahead(uint64_t revision, uint64_t now)
 	const uint64_t slot = clock_slot(revision, now + SKEW_US);
 
 	return slot && revision > slot;
-}
-
-uint64_t advance_bound(const struct snapshot_about *about, uint64_t lead, uint64_t slot)
-{
-	return about->slot + lead + (MAX(slot, about->slot) - about->slot) * PAXOS_KV_TXNS_MAX;
 }
 
 uint64_t advance_slot(const struct snapshot_about *about, uint64_t lead, uint64_t known,

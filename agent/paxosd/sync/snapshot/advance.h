@@ -18,8 +18,6 @@
 uint64_t advance_clock(void);
 /* Would a cluster that is restored at the time @now begin below @revision? */
 bool advance_is_ahead(uint64_t revision, uint64_t now);
-/* The highest revision that @slot can have, in the cluster of a snapshot with this @lead. */
-uint64_t advance_bound(const struct snapshot_about *about, uint64_t lead, uint64_t slot);
 /*
  * The slot to which the snapshot @about moves at the time @now, if its store has this @lead.
  * @known: a later revision that the cluster has reached, or 0.
