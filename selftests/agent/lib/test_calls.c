@@ -38,7 +38,7 @@ static void test_batches_keep_their_order(void **state)
 
 	paxos_client_set_batch(client, true);
 	for (i = 0; i < 200; i++)
-		submit(&many[i], PUT("a", i == 100 ? filler(20000) : "1"));
+		submit(&many[i], PUT("a", i == 100 ? filler(30000) : "1"));
 	/* The first one has nothing to wait for. */
 	assert_int_equal(kernel.requests[TXN], 1);
 	paxos_client_flush(client);
