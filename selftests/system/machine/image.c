@@ -23,6 +23,7 @@ struct image {
 	long *data, *initial;
 	size_t initialized, size;
 	unsigned int taken;
+	int file;
 	bool used;
 };
 
@@ -34,6 +35,17 @@ const char *__asan_default_options(void)
 	/* A power cut leaks, and the tasks' stacks are not ASan's. */
 	return "detect_leaks=0:detect_stack_use_after_return=0:handle_sigill=1:handle_abort=1:"
 	       "malloc_context_size=0:quarantine_size_mb=8";
+}
+
+/* With the same pages of code in all copies, the processor's caches hold that code once. */
+static void image_share_code(const struct image *image, uintptr_t base, const ElfW(Phdr) *segment)
+{
+	const size_t before = segment->p_vaddr % getpagesize();
+
+	if (mmap((void *)(base + segment->p_vaddr - before), before + segment->p_filesz,
+		 PROT_READ | (segment->p_flags & PF_X ? PROT_EXEC : 0), MAP_PRIVATE | MAP_FIXED,
+		 image->file, segment->p_offset - before) == MAP_FAILED)
+		err(2, "%s.so", image->name);
 }
 
 static int image_find_data(struct dl_phdr_info *object, size_t size, void *context)
@@ -51,6 +63,8 @@ static int image_find_data(struct dl_phdr_info *object, size_t size, void *conte
 			image->data = (long *)(object->dlpi_addr + segment->p_vaddr);
 			image->initialized = (segment->p_filesz + sizeof(long) - 1) / sizeof(long);
 			image->size = (segment->p_memsz + sizeof(long) - 1) / sizeof(long);
+		} else if (segment->p_type == PT_LOAD) {
+			image_share_code(image, object->dlpi_addr, segment);
 		}
 	return 1;
 }
@@ -59,21 +73,22 @@ static int image_find_data(struct dl_phdr_info *object, size_t size, void *conte
 static void image_load(const char *path, const char *name)
 {
 	struct image *image = calloc(1, sizeof(*image));
-	const int from = open(path, O_RDONLY), copy = memfd_create(name, 0);
+	const int copy = memfd_create(name, 0);
 	char copy_path[64];
 	ssize_t n = -1;
 
-	while (from >= 0 && copy >= 0 && (n = sendfile(copy, from, NULL, 1 << 30)) > 0)
+	image->file = open(path, O_RDONLY);
+	while (image->file >= 0 && copy >= 0 && (n = sendfile(copy, image->file, NULL, 1 << 30)) > 0)
 		;
 	if (n)
 		err(2, "%s", path);
-	close(from);
 	snprintf(copy_path, sizeof(copy_path), "/proc/%d/fd/%d", getpid(), copy);
 	image->name = name;
 	image->handle = dlopen(copy_path, RTLD_NOW);
 	if (!image->handle)
 		errx(2, "%s: %s", path, dlerror());
 	dl_iterate_phdr(image_find_data, image);
+	close(image->file);
 	image->initial = calloc(image->initialized, sizeof(long));
 	memory_copy(image->initial, image->data, image->initialized * sizeof(long));
 	image->next = images;
