@@ -123,6 +123,39 @@ SCENARIO(and_once_a_clone_that_voted_in_its_place_is_off)
 	original_returns(true);
 }
 
+/* The original then has a cause of its own to start over, before it hears of the clone. */
+static void clone_dies_as_a_learner(void)
+{
+	power_off(3);
+	clone_of(3, false);
+	cut(1, 6, TRAFFIC_KERNEL);
+	cut(2, 6, TRAFFIC_KERNEL);
+	power_on(6);
+	UNTIL(logged(6, "this host is generation"));
+	node_unclone(NODE(6));
+	hosts[3].product++;
+	power_on(3);
+	UNTIL(logged(3, "this host is generation"));
+}
+
+SCENARIO(a_voter_votes_again_after_a_clone_that_was_never_promoted)
+{
+	settle();
+	clone_dies_as_a_learner();
+	ends_well();
+	CHECK(state(1, "voters") == 3);
+}
+
+SCENARIO(but_a_demoted_member_does_not)
+{
+	settle();
+	ON(1, "paxosctl member demote 3");
+	task_sleep(SECOND);
+	clone_dies_as_a_learner();
+	task_sleep(15 * SECOND);
+	CHECK(state(1, "voters") == 2);
+}
+
 /* Nothing is written meanwhile, so the clone lacks nothing. */
 static void start_a_twin(void)
 {

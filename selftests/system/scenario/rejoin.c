@@ -197,6 +197,21 @@ SCENARIO(a_demoted_member_stays_so_after_a_new_mainboard)
 	CHECK(state(1, "voters") == 3);
 }
 
+SCENARIO(so_does_one_that_was_demoted_while_it_was_off)
+{
+	settle(3);
+	join(4);
+	check_fine();
+	UNTIL(!tree_has(&hosts[4], STATE, "promote"));
+	power_off(4);
+	ON(1, "paxosctl member demote 4");
+	hosts[4].product++;
+	power_on(4);
+	task_sleep(15 * SECOND);
+	CHECK(logged(4, "this host is generation") == 2);
+	CHECK(state(1, "voters") == 3);
+}
+
 SCENARIO(a_damaged_copy_does_not_displace_its_original)
 {
 	uint64_t epoch;
