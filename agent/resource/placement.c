@@ -170,7 +170,8 @@ enum placement_health placement_judge(const struct placement *placement, uint64_
 		if (report->role &&
 		    report->digest != placement->hosts[placement->owner].report.digest &&
 		    placement->owner) {
-			append(text, " has different parts on hosts %u and %u", placement->owner, id);
+			append(text, " has different parts on hosts %u and %u: make their files equal, reload, and move it",
+			       placement->owner, id);
 			return PLACEMENT_NO_STANDBY;
 		}
 	}

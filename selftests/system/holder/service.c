@@ -211,6 +211,20 @@ static bool has_member(unsigned int id)
 	return false;
 }
 
+/* A revert may have undone an edit. */
+static void service_make_equal(const char *name)
+{
+	struct service *service;
+	struct node *node;
+
+	for_each_service(service)
+		for_each_member(node)
+			if (service->defined && !service->busy && !strcmp(service->name, name)) {
+				service_write(service, node);
+				service_hang_up(service, node);
+			}
+}
+
 /* Only what a message asks for, and the undoing of the administrator's own, lost commands. */
 static void services_advise(struct node *node, const char *status)
 {
@@ -227,7 +241,8 @@ static void services_advise(struct node *node, const char *status)
 		run(NULL, node, "paxosctl failover retry --stopped %s", name);
 	} else if (strstr(text, "it is drained") && sscanf(strstr(text, ": host "), ": host %u", &id) == 1) {
 		run(NULL, node, "paxosctl failover drain --off %u", id);
-	} else if (strstr(text, "has different parts")) {
+	} else if (strstr(text, "make their files equal, reload, and move it")) {
+		service_make_equal(name);
 		run(NULL, node, "paxosctl failover move %s", name);
 	}
 }
