@@ -203,9 +203,10 @@ static u64 lease_abandoned(struct kv_replica *replica, const struct kv_lease *le
 
 /*
  * A host's lease gets more time instead of ending while fencing is suspended. However many
- * leases there are, only those whose wake time has come are looked at. It may rest.
+ * leases there are, only those that wake before the next tick are looked at. Returns the
+ * milliseconds until the first of them ends, or KV_TICK_MS. It may rest.
  */
-static void leases_watch(struct kv_replica *replica, bool leads)
+static u32 leases_watch(struct kv_replica *replica, bool leads)
 {
 	const u64 now = kv_now_ms();
 	struct kv_lease *lease;
@@ -213,7 +214,7 @@ static void leases_watch(struct kv_replica *replica, bool leads)
 	u64 wake;
 
 	/* after a rest the leases may be those of a snapshot, whose time has not begun */
-	while (!replica->anew && (lease = kv_lease_woken(replica->store, now))) {
+	while (!replica->anew && (lease = kv_lease_woken(replica->store, now + KV_TICK_MS))) {
 		wake = kv_lease_deadline(replica, lease);
 		if (wake <= now && !leads)
 			wake = lease_abandoned(replica, lease, wake, now);
@@ -224,16 +225,20 @@ static void leases_watch(struct kv_replica *replica, bool leads)
 				break;
 			wake = now + PROPOSE_MS;
 		}
+		if (wake == lease->wake)
+			return leads ? wake - now : KV_TICK_MS;
 		kv_lease_wake(replica->store, lease, wake);
 		kv_step(replica->store, &steps, 1);
 	}
+	return KV_TICK_MS;
 }
 
-/* @leads: paxos_leads(), a moment ago. It may rest. */
-void kv_reign_tick(struct kv_replica *replica, bool leads)
+/* @leads: paxos_leads(), a moment ago. Returns the milliseconds until the next tick. It may rest. */
+u32 kv_reign_tick(struct kv_replica *replica, bool leads)
 {
 	const u64 number = paxos_reign(replica->handle);
 	struct kv_reign *reign = &replica->reign;
+	u32 rest;
 
 	lockdep_assert_held(&replica->mutex);
 	WRITE_ONCE(replica->keeps.asks, paxos_level(replica->handle) >= KV_VERSION_REIGNS);
@@ -246,7 +251,8 @@ void kv_reign_tick(struct kv_replica *replica, bool leads)
 	if (number != reign->number)
 		reign_end(reign);
 	reign->number = number;
-	leases_watch(replica, leads);
+	rest = leases_watch(replica, leads);
 	if (leads && reign->wanted && replica->keeps.asks && kv_lease_after(replica->store, 0))
 		reign_propose(replica);
+	return rest;
 }

@@ -15,8 +15,6 @@
 
 /* The store of a group on this host, which applies what the group chooses. */
 
-#define TICK_MS		100
-
 unsigned int kv_net_id __read_mostly;
 const struct kv_events *kv_events __ro_after_init;
 
@@ -214,6 +212,7 @@ static void replica_tick(struct work_struct *work)
 						  struct kv_replica, tick);
 	bool leads = paxos_leads(replica->handle);
 	bool halted = paxos_halted(replica->handle);
+	u32 rest = KV_TICK_MS;
 
 	/* stop() does not tell this if the store was stopped before */
 	if (paxos_gone(replica->handle)) {
@@ -222,7 +221,7 @@ static void replica_tick(struct work_struct *work)
 	}
 	mutex_lock(&replica->mutex);
 	if (!replica->error && !halted) {
-		kv_reign_tick(replica, leads);
+		rest = kv_reign_tick(replica, leads);
 		kv_events->tick(replica);
 	}
 	/* those may have rested */
@@ -246,8 +245,7 @@ static void replica_tick(struct work_struct *work)
 		kv_upload_kick(replica);
 	}
 	mutex_unlock(&replica->mutex);
-	queue_delayed_work(replica->queue, &replica->tick,
-			   msecs_to_jiffies(TICK_MS));
+	queue_delayed_work(replica->queue, &replica->tick, msecs_to_jiffies(rest));
 }
 
 static void replica_free(struct kref *refs)

@@ -23,6 +23,8 @@ enum kv_places {
 
 /* Keeps that share an entry or a query. Such an entry does not wait behind bulk data. */
 #define KV_BATCH_MAX	((PAXOS_SMALL / 2 - sizeof(struct kv_header)) / sizeof(u64))
+/* The longest time between two ticks. */
+#define KV_TICK_MS	100
 
 /**
  * struct kv_rank - what a request may use of all that is reserved
@@ -334,7 +336,7 @@ u64 kv_reign_answer(void *context, const void *bytes, u32 len, u64 *answer);
 void kv_lease_begin(struct kv_store *store, struct kv_lease *lease);
 void kv_reign_applied(struct kv_replica *replica, const struct kv_result *result);
 void kv_reign_loaded(struct kv_replica *replica);
-void kv_reign_tick(struct kv_replica *replica, bool leads);
+u32 kv_reign_tick(struct kv_replica *replica, bool leads);
 u64 kv_lease_deadline(const struct kv_replica *replica,
 		      const struct kv_lease *lease);
 

@@ -377,3 +377,21 @@ SCENARIO(a_recording_of_a_renewal_renews_nothing)
 	task_start(&hosts[1], replay, kernel);
 	CHECK(expires(lease, 1) < TTL / 10);
 }
+
+/* Wherever its end falls between two ticks of the leader. */
+SCENARIO(a_lease_ends_on_time)
+{
+	const struct lease *lease;
+
+	found_idle("");
+	/* The reign that the first lease begins also restarts its time. */
+	hold(2);
+	for (unsigned int i = 0; i < 8; i++) {
+		task_sleep(i * 13 * MILLISECOND);
+		lease = grant(1);
+		task_sleep(lease->safe - 10 * MILLISECOND - world_now);
+		CHECK(exists(lease, 1));
+		task_sleep(lease->safe + 25 * MILLISECOND - world_now);
+		CHECK(!exists(lease, 1));
+	}
+}
