@@ -56,6 +56,17 @@ static void confirm(unsigned int host)
 	check_fine();
 }
 
+SCENARIO(the_agents_say_that_a_cluster_is_ahead_of_the_clock)
+{
+	lose_a_write(1);
+	task_sleep(5 * SECOND);
+	CHECK(!logged(1, "revision is ahead of the clock"));
+	service_stop(NODE(1));
+	ON(1, RESTORE " --yes --after 90000000000000");
+	start_first(1);
+	UNTIL(logged(1, "revision is ahead of the clock"));
+}
+
 SCENARIO(a_restore_is_one_command_on_each_host)
 {
 	const uint64_t seen = lose_a_write(2);
