@@ -65,7 +65,7 @@ static void note(const struct nlmsghdr *answer)
 
 static uint8_t received[2 * GENL_MESSAGE_MAX];
 
-/* The fuzzer learns from the answer, and so tries the leases and revisions of others. */
+/* @fuzz, unless NULL, learns from the answer, and so tries the leases and revisions of others. */
 static int ask(struct fuzz *fuzz, struct mnl_socket *socket, const char *letters)
 {
 	const struct nlmsghdr *answer = (void *)received;
@@ -77,7 +77,8 @@ static int ask(struct fuzz *fuzz, struct mnl_socket *socket, const char *letters
 			return genl_error(answer);
 		check_pairs(answer, letters);
 		note(answer);
-		fuzz_answer(fuzz, answer, 0, GROUPS, families[1].first);
+		if (fuzz)
+			fuzz_answer(fuzz, answer, 0, GROUPS, families[1].first);
 	}
 	genl_fail("cannot receive: %s", strerror(errno));
 }
@@ -228,6 +229,15 @@ static void end_batch(struct nlmsghdr *batch)
 	mnl_attr_nest_end(batch, nest);
 }
 
+/* A renewal in the leader's memory leaves no trace for check_outside(), so only its answer tells. */
+static void try_to_keep(struct fuzz *fuzz, struct mnl_socket *socket, uint64_t lease)
+{
+	timed(fuzz, PAXOS_KV_CMD_KEEP, TIMEOUT_MS);
+	mnl_attr_put_u64(message, PAXOS_KV_A_LEASE, lease);
+	if (!ask(NULL, socket, "") && !numbers[PAXOS_KV_A_STATUS])
+		genl_fail("a scope has kept the lease of another");
+}
+
 static void try_anything(struct fuzz *fuzz, struct mnl_socket *socket)
 {
 	unsigned int i;
@@ -321,6 +331,7 @@ void fuzz_scope(struct fuzz *fuzz)
 	be_capable(!granted);
 	if (granted && one_in(fuzz, 2))
 		lend(fuzz, &socket);
+	try_to_keep(fuzz, socket, lease);
 	try_anything(fuzz, socket);
 	be_capable(true);
 	check_outside(fuzz, lease, planted);

@@ -41,6 +41,7 @@ $1 == "run" && $2 == "equal" {
 END {
 	print "\n| | measured | target | result |\n|---|---|---|---|"
 	goal("instructions per put: library", cost["library", 256], "most", 22000)
+	goal("the same with 64 clients", cost["library", 64], "most", 65000)
 	goal("instructions per put: paxos-etcd", cost["paxos-etcd", 256], "most", 65000)
 	goal("instructions per setData: paxos-zookeeper", cost["paxos-zookeeper", 256], "most", 100000)
 	goal("p99.9 of a sustained run, ms", tail, "most", 40)
