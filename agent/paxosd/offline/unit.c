@@ -60,6 +60,11 @@ int unit_enable(void)
 	return unit_change("enable --now");
 }
 
+int unit_enable_failover(void)
+{
+	return unit_change("enable --now paxos-failover.service");
+}
+
 int unit_disable(void)
 {
 	return unit_change("disable --now");

@@ -19,6 +19,8 @@ int unit_stop(void);
 int unit_resume(void);
 /* Start it, now and at every boot. */
 int unit_enable(void);
+/* The same, together with the unit for shared services. */
+int unit_enable_failover(void);
 int unit_disable(void);
 
 #endif
