@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -103,6 +104,9 @@ int settings_read(struct settings *settings, const char *path, char *error,
 	memset(settings, 0, sizeof(*settings));
 	settings->path = path;
 	settings->lease = SETTINGS_LEASE;
+	/* A volume starts this program, and needs no settings on a real machine with a watchdog. */
+	if (!strcmp(path, SETTINGS_FILE) && access(path, F_OK) && errno == ENOENT)
+		return 0;
 	result = parse(settings, &file);
 	config_unload(&file);
 	if (result)

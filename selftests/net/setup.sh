@@ -41,6 +41,32 @@ setup_creates_no_log_and_can_be_repeated() {
 	directory first | diff "$work/before" - >&2
 }
 
+# under_systemd COMMAND...: /etc/paxos has only units.conf, and systemctl prints its arguments.
+under_systemd() {
+	# shellcheck disable=SC2016	# expanded there
+	on_host 10.77.0.2 unshare -m sh -ec 'mount -t tmpfs none /etc; mount -t tmpfs none /run
+		mkdir -p /etc/paxos /run/systemd/system
+		cp -p "$0/units.conf" /etc/paxos
+		printf "#!/bin/sh\necho systemctl \$*\n" >"$0/systemctl"
+		chmod +x "$0/systemctl"
+		PATH=$0:$PATH exec "$@"' "$work" "$@"
+}
+
+setup_enables_the_units_that_it_is_asked_for() {
+	config units
+	refused 1 'need systemd' on_host 10.77.0.2 paxosd setup --enable "$work/units.conf"
+	[ ! -e "$work/state-units" ]
+	under_systemd paxosd setup /etc/paxos/units.conf | not grep systemctl
+	under_systemd paxosd setup --enable /etc/paxos/units.conf | grep 'enable --now paxosd@units$'
+	under_systemd paxosd setup --failover /etc/paxos/units.conf |
+		grep 'enable --now paxos-failover.service paxosd@units$'
+}
+
+fencing_needs_no_file_unless_one_is_named() {
+	under_systemd paxos-dlm --check | grep 'for volumes only'
+	refused 1 'No such file' under_systemd paxos-dlm --check /etc/paxos/other.conf
+}
+
 a_directory_that_holds_other_things_is_refused() {
 	config strange
 	mkdir "$work/state-strange"
@@ -86,6 +112,7 @@ another_members_log_is_refused() {
 
 run_tests \
 	setup_creates_no_log_and_can_be_repeated \
+	setup_enables_the_units_that_it_is_asked_for fencing_needs_no_file_unless_one_is_named \
 	a_directory_that_holds_other_things_is_refused \
 	removed_commands_name_their_replacement \
 	check_reads_the_file_and_writes_nothing \
