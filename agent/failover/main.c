@@ -2,10 +2,12 @@
 /* paxos-failover: runs one service on one host of the group at a time. */
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #include <systemd/sd-daemon.h>
 #include "base/config_lines.h"
 #include "base/daemon.h"
@@ -13,14 +15,20 @@
 #include "member/service_group.h"
 #include "service.h"
 #include "session.h"
+#include "shared.h"
 
 static const char usage[] =
-	"usage: paxos-failover FILE          run, in the foreground; FILE: NAME.failover\n"
-	"       paxos-failover --check FILE  only read the file\n"
-	"       paxos-failover --units FILE  print its units, in order\n"
-	"       paxos-failover --stop FILE   stop what a killed process has left running\n"
+	"usage: paxos-failover FILE            run, in the foreground; FILE: NAME.failover\n"
+	"       paxos-failover --check FILE    only read the file\n"
+	"       paxos-failover --units FILE    print its units, in order\n"
+	"       paxos-failover --volumes FILE  print its volumes\n"
+	"       paxos-failover --stop FILE     stop what a killed process has left running\n"
+	"       paxos-failover --shared        start a paxos-failover@ for each shared definition\n"
+	"       paxos-failover --check-shared NAME [ID=HOST...]\n"
+	"                                      read such a definition from standard input\n"
 	"       paxos-failover --version\n";
 
+static struct netlink kernel;
 static char error[DAEMON_ERROR];
 
 static int refuse(void)
@@ -64,30 +72,43 @@ static int lock_runtime(const char *name)
 	return 0;
 }
 
+/* One attempt to open the kernel, and to find *@group if that is 0. Returns as service_group(). */
+static int find_group(uint32_t *group)
+{
+	if (!strncmp(service.path, SHARED_LOCAL, strlen(SHARED_LOCAL)))
+		setenv("STATE_DIRECTORY", "/var/lib/paxos-failover", 0);
+	netlink_close(&kernel);
+	if (netlink_open(&kernel)) {
+		snprintf(error, sizeof(error), "%s", kernel.error);
+		return EXIT_FAILURE;
+	}
+	return *group ? 0 : service_group(&kernel, service.path, group, error, sizeof(error));
+}
+
 /* Returns an exit status. Success without a store: it was terminated first. */
 static int join_group(void)
 {
 	uint32_t group = service.settings.group;
-	static struct netlink kernel;
 	int result;
 
-	if (!strncmp(service.path, "/etc/paxos/", strlen("/etc/paxos/")))
-		setenv("STATE_DIRECTORY", "/var/lib/paxos-failover", 0);
 	for (; !session.terminated; session_wait(session_now() + 1000)) {
-		if (netlink_open(&kernel)) {
-			daemon_waits(kernel.error);
-			netlink_close(&kernel);
-			continue;
-		}
-		result = group ? 0 : service_group(&kernel, service.path, &group, error, sizeof(error));
+		result = find_group(&group);
 		if (result == EXIT_REFUSES)
 			return refuse();
 		if (!result && !session_join(&kernel, group))
 			break;
 		daemon_waits(result ? error : strerror(errno));
-		netlink_close(&kernel);
 	}
 	return EXIT_SUCCESS;
+}
+
+/* All has stopped that a killed owner had left, so nobody need wait for its lease. */
+static void abandon(void)
+{
+	uint32_t group = service.left->group;
+
+	if (!find_group(&group) && !session_join(&kernel, group))
+		session_abandon();
 }
 
 static int run(const char *name, bool only_stop)
@@ -98,39 +119,84 @@ static int run(const char *name, bool only_stop)
 		return refuse();
 	say_with_times();
 	session.on_turn = service_turn;
-	if (session_open(name))
+	if (session_open(name, service.settings.shared))
 		return say_failed_with(EXIT_FAILURE, "cannot wait for signals: %m");
 	/* A standby may wait for ever, and the boot must not. */
 	sd_notify(0, "READY=1");
 	/* If this fails, service_run() tells the group and tries again. */
 	clean = service_clean_up(false);
+	if (only_stop && clean && service.left)
+		abandon();
 	if (only_stop)
 		return clean ? EXIT_SUCCESS : EXIT_FAILURE;
 	return join_group() ?: service_run() ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
-int main(int argc, char **argv)
+static int run_shared(void)
+{
+	uint32_t group = 0;
+	int result;
+
+	say_with_times();
+	service.path = SHARED_LOCAL "*.failover";
+	for (; (result = find_group(&group)) == EXIT_FAILURE; poll(NULL, 0, 1000))
+		daemon_waits(error);
+	if (result)
+		return say_failed_with(result, "cannot choose a group: write its id into " SHARED_COPIES "group");
+	return shared_run(&kernel, group);
+}
+
+/* @hosts: those that have the service now, as ID=NAME. A typo must not stop it on all of them. */
+static int check_shared(const char *name, char **hosts)
+{
+	bool kept = !*hosts;
+	char *host;
+
+	if (settings_read_shared(&service.settings, name, STDIN_FILENO, error, sizeof(error)))
+		return refuse();
+	for (; *hosts; hosts++) {
+		const uint8_t id = strtoul(*hosts, &host, 10);
+
+		kept |= settings_name_host(&service.settings, host + !!*host, id);
+	}
+	return kept ? EXIT_SUCCESS :
+	       say_failed_with(EXIT_REFUSES, "%s: Hosts names none of its present hosts: add the new ones first, and then drop the others",
+			       name);
+}
+
+static int print_parts(enum part_kind kind)
 {
 	const struct settings *settings = &service.settings;
+
+	for (unsigned int i = 0; i < settings->n_parts; i++)
+		if (settings->parts[i].kind == kind)
+			puts(settings->parts[i].name);
+	return EXIT_SUCCESS;
+}
+
+int main(int argc, char **argv)
+{
 	const char *option = argc == 3 ? argv[1] : "", *name;
-	const bool units = !strcmp(option, "--units"), stop = !strcmp(option, "--stop");
+	const bool units = !strcmp(option, "--units"), volumes = !strcmp(option, "--volumes");
+	const bool stop = !strcmp(option, "--stop"), check = !strcmp(option, "--check");
 
 	daemon_help(argc, argv, "paxos-failover", usage);
-	if (argc != 2 + (units || stop || !strcmp(option, "--check")) || *argv[argc - 1] == '-') {
+	say_as("paxos-failover");
+	if (argc == 2 && !strcmp(argv[1], "--shared"))
+		return run_shared();
+	if (argc >= 3 && !strcmp(argv[1], "--check-shared"))
+		return check_shared(argv[2], argv + 3);
+	if (argc != 2 + (units || volumes || stop || check) || *argv[argc - 1] == '-') {
 		fputs(usage, stderr);
 		return EXIT_FAILURE;
 	}
-	say_as("paxos-failover");
 	service.path = argv[argc - 1];
 	name = name_of(service.path);
 	if (!name ||
-	    (!stop && settings_read(&service.settings, service.path, units, error, sizeof(error))))
+	    (!stop && shared_read(&service.settings, service.path, units || volumes, error, sizeof(error))))
 		return refuse();
 	config_refuse_pipes();
-	if (stop || !*option)
-		return run(name, stop);
-	for (unsigned int i = 0; units && i < settings->n_parts; i++)
-		if (settings->parts[i].kind == PART_UNIT)
-			puts(settings->parts[i].name);
-	return EXIT_SUCCESS;
+	if (units || volumes)
+		return print_parts(units ? PART_UNIT : PART_VOLUME);
+	return check ? EXIT_SUCCESS : run(name, stop);
 }

@@ -2,7 +2,7 @@
 #ifndef _PAXOS_FAILOVER_PART_H
 #define _PAXOS_FAILOVER_PART_H
 
-/* A volume, address, unit or check of the service. */
+/* A volume, address, unit, check or condition of the service. */
 
 #include "job.h"
 #include "resource/placement.h"
@@ -65,7 +65,7 @@ struct part_ops {
 	void (*turn)(struct part *part);
 };
 
-extern const struct part_ops volume_ops, address_ops, unit_ops, check_ops;
+extern const struct part_ops volume_ops, address_ops, unit_ops, check_ops, condition_ops;
 
 /* Set @part->why, and return @verdict. */
 __attribute__((format(printf, 3, 4)))
@@ -76,6 +76,8 @@ void parts_define(const struct settings *settings, bool started);
 /* After VERDICT_UNCHECKED, call it again to go on. */
 enum verdict parts_start(uint32_t timeout, bool (*cancelled)(void), const char **why);
 enum verdict parts_look(uint32_t timeout, bool (*cancelled)(void), const char **why);
+/* Run each Condition and Follow, which parts_look() skips. Returns why one fails, or NULL. */
+const char *parts_qualify(uint32_t timeout, bool (*cancelled)(void));
 enum verdict parts_stop(uint32_t timeout, const char **why);
 void parts_turn(void);
 /* After a failed stop: is a volume still open? Then the others wait until this host is fenced. */

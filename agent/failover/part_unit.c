@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Unit =, through systemctl, which works even after D-Bus has stopped; and Check =. */
+/* Unit =, through systemctl, which works even after D-Bus has stopped. */
 #include <stdio.h>
 #include <stdlib.h>
 #include "base/say.h"
@@ -40,8 +40,10 @@ static enum verdict unit_look(struct part *part, struct job *job)
 		return part_verdict(part, strcmp(state, "active") ? VERDICT_GOOD : VERDICT_HERE,
 				    "%s runs here, too: stop and disable it", name);
 	}
+	/* While the service is paused, the administrator may be working on the unit. */
 	if (!strcmp(state, "failed"))
-		return part_verdict(part, VERDICT_FAILED, "%s has failed", name);
+		return part_verdict(part, placement_hold(&session.view) ? VERDICT_TROUBLE : VERDICT_FAILED,
+				    "%s has failed", name);
 	if (part->restarts > restarts)
 		return part_verdict(part, VERDICT_RESTARTED, "%s has failed and was restarted", name);
 	if (strcmp(state, "active") && strcmp(state, "reloading"))
@@ -128,24 +130,3 @@ static enum verdict unit_stop(struct part *part, struct job *job)
 }
 
 const struct part_ops unit_ops = { .start = unit_start, .look = unit_look, .stop = unit_stop };
-
-/* The command and its output may contain a password. Only the journal gets the output. */
-static enum verdict check_look(struct part *part, struct job *job)
-{
-	static char variable[sizeof(part->spec->name) + 16];
-	int status;
-
-	snprintf(variable, sizeof(variable), "PAXOS_SCRIPT=%s", part->spec->name);
-	job->variable = variable;
-	status = part->started ?
-		 JOB(job, "/bin/sh", "-c", "eval \"unset PAXOS_SCRIPT; $PAXOS_SCRIPT\"") : 0;
-	if (status && strcmp(part->logged, job->reason))
-		say_warning(PLACEMENT_CHECK ": %s", job->reason);
-	strcpy(part->logged, status ? job->reason : "");
-	if (status == JOB_KILLED)
-		return part_verdict(part, VERDICT_UNCHECKED, PLACEMENT_CHECK " (%s)", job->reason);
-	return part_verdict(part, status ? VERDICT_UNCHECKED : VERDICT_GOOD,
-			    PLACEMENT_CHECK " (exit status %d; see that host's journal)", status);
-}
-
-const struct part_ops check_ops = { .look = check_look };

@@ -21,6 +21,8 @@ static const struct part_ops *ops_of(const struct part *part)
 		[PART_ADDRESS] = &address_ops,
 		[PART_UNIT] = &unit_ops,
 		[PART_CHECK] = &check_ops,
+		[PART_CONDITION] = &condition_ops,
+		[PART_FOLLOW] = &condition_ops,
 	};
 
 	return ops[part->spec->kind];
@@ -103,6 +105,8 @@ enum verdict parts_look(uint32_t timeout, bool (*cancelled)(void), const char **
 
 		if (part->pending)
 			break;
+		if (part->spec->kind > PART_CHECK)
+			continue;
 		verdict = lock_part(part) ?: ops_of(part)->look(part, &job);
 		/* A unit that runs without the volumes has other data, and must not be adopted. */
 		if (verdict == VERDICT_HERE && part->spec->kind == PART_VOLUME)
@@ -117,6 +121,19 @@ enum verdict parts_look(uint32_t timeout, bool (*cancelled)(void), const char **
 			break;
 	}
 	return worst;
+}
+
+/* A Follow that fails is normal, so any other trouble comes first. */
+const char *parts_qualify(uint32_t timeout, bool (*cancelled)(void))
+{
+	for (enum part_kind kind = PART_CONDITION; kind <= PART_FOLLOW; kind++)
+		for_each_part(part) {
+			struct job job = { .timeout = timeout, .cancelled = cancelled, .hung = &part->hung };
+
+			if (part->spec->kind == kind && ops_of(part)->look(part, &job))
+				return part->why;
+		}
+	return NULL;
 }
 
 /* Closing a volume ends its mounts, but would let another host start what else still runs. */

@@ -12,10 +12,18 @@
 #include "resource/reset.h"
 #include "service.h"
 #include "session.h"
+#include "shared.h"
 
 #define LOOK_MS		2000
 #define EAGER_MS	500	/* while the service is down until something passes */
-#define PAUSE_MS	10000	/* after a failure */
+#define CONDITION_MS	1000	/* between looks, if there are conditions */
+#define DOUBT_MS	1100	/* for the standbys to notice that theirs fail, too */
+#define RECHECK_MS	400	/* meanwhile */
+#define PAUSE_MS	10000	/* after the first failure; it doubles with each further one */
+#define PAUSE_MAX_MS	60000
+#define RESET_PAUSE_MAX_MS 1800000	/* if each try may reset this host */
+#define FAILURES_LASTING 3	/* from so many on, a new process begins with a pause, too */
+#define FAILURES_MAX	9999
 #define QUICK_MS	15000	/* for a start, in is_overdue() */
 #define SETTLE_MS	30000	/* before a preferred host takes the service back */
 #define FORGIVE_MS	3600000	/* of running, after which failures are forgotten */
@@ -25,7 +33,7 @@ struct service service;
 
 static struct settings *const settings = &service.settings;
 static struct settings reloaded;	/* waits to be adopted, if it has a text */
-static uint64_t paused_until;
+static uint64_t paused_until, started_at;
 
 static const struct placement_host *this_host(void)
 {
@@ -35,6 +43,32 @@ static const struct placement_host *this_host(void)
 static uint32_t look_timeout(void)
 {
 	return settings->policy.tolerance / 5 * 2;
+}
+
+static uint32_t look_interval(void)
+{
+	return settings->n_conditions ? CONDITION_MS : LOOK_MS;
+}
+
+static uint32_t pause_after(unsigned int failures)
+{
+	return MIN(PAUSE_MS << MIN(failures - 1, 8), settings->policy.reset ? RESET_PAUSE_MAX_MS : PAUSE_MAX_MS);
+}
+
+/* The count is in the store, where retry ends the pause. */
+static bool is_pausing(void)
+{
+	const unsigned int failures = this_host()->failures;
+
+	if (failures >= FAILURES_LASTING && !paused_until)
+		return session_now() < started_at + pause_after(failures);
+	return failures && session_now() < paused_until;
+}
+
+/* Its paxos-failover --shared is about to stop this process. */
+static bool is_removed(void)
+{
+	return settings->shared && *session.view.name && !session.view.shared;
 }
 
 static void pause_until(uint64_t deadline, bool (*over)(void))
@@ -52,7 +86,7 @@ static void reload(void)
 	if (!session.reload)
 		return;
 	session.reload = false;
-	if (settings_read(&fresh, service.path, false, error, sizeof(error))) {
+	if (shared_read(&fresh, service.path, false, error, sizeof(error))) {
 		say_error("not reloaded: %s", error);
 		return;
 	}
@@ -74,6 +108,7 @@ static void adopt_settings(void)
 		reloaded.text = NULL;
 	}
 	session_set_times(settings->lease, settings_stop_time(settings));
+	session.presence.known = !settings->shared;
 	session.presence.report.digest = settings_digest(settings);
 	parts_define(settings, false);
 	/* paxosd-generator reads this while the original has a mistake. */
@@ -108,6 +143,7 @@ static enum verdict report_fitness(void)
 	const char *why;
 	const enum verdict verdict = parts_look(look_timeout(), is_terminated, &why);
 	const bool steady = owner == session.view.owner;
+	const char *unmet = parts_qualify(look_timeout(), is_terminated);
 
 	if (session.terminated)
 		return VERDICT_TROUBLE;
@@ -116,14 +152,19 @@ static enum verdict report_fitness(void)
 		why = "";
 	if (session.inert.cause)
 		why = session.inert.why;
-	if (!*why && session_now() < paused_until && this_host()->failures)
+	if (is_removed())
+		why = "its definition was removed";
+	if (!*why && unmet)
+		why = unmet;
+	if (!*why && is_pausing())
 		why = this_host()->failure;
 	if (*why || this_host()->report.role != ROLE_STANDBY ||
 	    session_now() >= presence_deadline(&session.presence))
 		fit_since = session_now();
 	session.presence.report.settled = session_now() - fit_since >= SETTLE_MS;
 	session_report(ROLE_STANDBY, why);
-	return verdict;
+	/* The store may still have an earlier report. */
+	return unmet && verdict <= VERDICT_HERE ? VERDICT_UNCHECKED : verdict;
 }
 
 /* Returns once this host owns the service, or is terminated. */
@@ -138,6 +179,8 @@ static void stand_by(void)
 		if (reloaded.text)
 			adopt_settings();
 		verdict = report_fitness();
+		if (placement_hold(&session.view) || is_removed())
+			session_note_vacancy();
 		/* Until its next look, the preferred host waits for the fencing, too. */
 		if (fencing && !verdict && session.view.prefer)
 			pause_until(session_now() + 2 * EAGER_MS, is_terminated);
@@ -147,7 +190,8 @@ static void stand_by(void)
 			if (!session_owns())
 				pause_until(session_now() + EAGER_MS, session_owns);
 		} else {
-			pause_until(session_now() + (fencing ? EAGER_MS : LOOK_MS), standby_has_work);
+			pause_until(session_now() + (fencing ? EAGER_MS : look_interval()),
+				    standby_has_work);
 		}
 	}
 }
@@ -162,9 +206,10 @@ static bool has_lost_claim(void)
 {
 	const uint8_t owner = session.view.owner;
 
-	if (parts_hold_volumes())
-		return owner && owner != session.presence.self;
-	return !session_owns() || guard_has_fired();
+	/* That may also be this host's former id. */
+	if (owner && owner != session.presence.self)
+		return true;
+	return !parts_hold_volumes() && (!session_owns() || guard_has_fired());
 }
 
 /* Latched, so that a command that was cancelled is never taken for a failure. */
@@ -181,6 +226,8 @@ static bool must_stop(void)
 		stop_reason = "another cluster has taken over";
 	else if (has_lost_claim())
 		stop_reason = "this host has lost its lease";
+	else if (is_removed())
+		stop_reason = "its definition was removed";
 	else if (session_owns())
 		stop_reason = placement_handover(&session.view);
 	return stop_reason;
@@ -224,25 +271,44 @@ static bool is_overdue(uint64_t began)
 	return session_now() - began >= (patient ? settings->policy.start : QUICK_MS);
 }
 
+/*
+ * Returns why a condition fails, or NULL; *@since is when that began. It is no failure of the
+ * service, which stays unless a standby was fit both before and after the condition ran.
+ */
+static const char *heed_conditions(uint64_t *since)
+{
+	const bool sure = *since && session_now() >= *since + DOUBT_MS &&
+			  placement_successor(&session.view);
+	const char *unmet = parts_qualify(look_timeout(), must_stop);
+
+	*since = unmet ? *since ?: session_now() : 0;
+	if (!must_stop() && unmet && sure && session_owns() && placement_successor(&session.view))
+		stop_reason = unmet;
+	return unmet;
+}
+
 /* Returns why the service has failed, or NULL if it must stop for another reason. */
 static const char *supervise(void)
 {
 	const uint64_t began = session_now();
-	uint64_t looked = began, alone = 0, strain = 0;
+	uint64_t looked = began, alone = 0, strain = 0, unmet_since = 0, rest = 0;
 	bool starting = true;
 
-	for (; !must_stop(); pause_until(looked + (starting ? EAGER_MS : LOOK_MS), must_stop)) {
+	for (; !must_stop(); pause_until(looked + rest, must_stop)) {
 		/* However long this host was paused, that counts as two looks. */
 		const uint64_t since = MAX(looked + 2 * LOOK_MS, session_now()) - 2 * LOOK_MS;
 		const char *why;
 		enum verdict verdict = parts_look(look_timeout(), must_stop, &why);
+		const char *unmet = heed_conditions(&unmet_since);
 
 		if (must_stop())
 			break;
 		looked = session_now();
 		/* A database that is recovering fails its check. */
 		starting = starting && verdict && !is_overdue(began);
-		session_report(starting ? ROLE_STARTING : ROLE_RUNNING, why);
+		session_report(starting ? ROLE_STARTING : ROLE_RUNNING, *why ? why : unmet ?: "");
+		rest = unmet && placement_successor(&session.view) ? RECHECK_MS :
+		       starting ? EAGER_MS : look_interval();
 		if ((starting && verdict == VERDICT_UNCHECKED) || !session_owns())
 			verdict = VERDICT_GOOD;
 		strain = add_strain(strain, verdict, looked - since);
@@ -265,15 +331,18 @@ static const char *supervise(void)
 	return NULL;
 }
 
-/* In the store, so that it counts even if the stop ends with a reset. */
-static void record_failure(const char *why)
+/* In the store, so that it counts even if the stop ends with a reset. Returns the pause after it. */
+static uint32_t record_failure(const char *why)
 {
-	const unsigned int failures = this_host()->failures + 1;
+	const unsigned int failures = MIN(this_host()->failures + 1, FAILURES_MAX);
+	const uint32_t pause = pause_after(failures);
 	char value[PLACEMENT_LINE];
 
-	say_error("failure %u of %d on this host: %s", failures, PLACEMENT_TRIES, why);
+	say_error("failure %u on this host: %s. It takes the service again in %u s at the earliest",
+		  failures, why, pause / 1000);
 	snprintf(value, sizeof(value), "%u %s", failures, why);
 	session_set("failed", session.presence.self, value);
+	return pause;
 }
 
 /* The claim is kept meanwhile, so that no other host starts what still runs here. */
@@ -368,7 +437,7 @@ static bool is_shutting_down(void)
 static bool serve(void)
 {
 	const char *failure = start_and_supervise();
-	uint32_t timeout = settings->policy.stop;
+	uint32_t timeout = settings->policy.stop, pause = 0;
 
 	/* paxos-dlm may have closed a volume before this process has read why. */
 	if (failure)
@@ -380,7 +449,7 @@ static bool serve(void)
 		failure = NULL;
 	}
 	if (failure)
-		record_failure(failure);
+		pause = record_failure(failure);
 	else
 		say_notice("must stop: %s", stop_reason);
 	if ((failure || session.inert.cause || (has_lost_claim() && !guard_is_on())) &&
@@ -388,7 +457,7 @@ static bool serve(void)
 		timeout = settings->policy.tolerance;
 	if (!stop(settings, timeout, true))
 		return false;
-	paused_until = failure ? session_now() + PAUSE_MS : 0;
+	paused_until = session_now() + pause;
 	return true;
 }
 
@@ -402,6 +471,7 @@ bool service_clean_up(bool persist)
 	if (settings_read(&left, service.marker, true, error, sizeof(error)))
 		return say_failed_with(false, "%s", error);
 	say_warning("an earlier process has left the service running");
+	service.left = &left;
 	parts_define(&left, true);
 	session_set_times(left.lease, settings_stop_time(&left));
 	guard_resume(&left);
@@ -416,6 +486,7 @@ void service_turn(void)
 
 bool service_run(void)
 {
+	started_at = session_now();
 	if (!service_clean_up(true))
 		return false;
 	adopt_settings();

@@ -11,10 +11,12 @@
  * @path: of its definition
  * @marker: a copy of the definition that exists from before the first part is started until
  *	after the last has stopped. Its units start only meanwhile: see paxosd-generator
+ * @left: what an earlier process had left running, or NULL
  */
 struct service {
 	const char *path;
 	const char *marker;
+	const struct settings *left;
 	struct settings settings;
 };
 

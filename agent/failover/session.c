@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/epoll.h>
@@ -11,6 +12,7 @@
 #include "session.h"
 
 #define TURN_MS		1000
+#define ABANDON_MS	1000
 #define CALL_MS		4000	/* several fit into the unit's WatchdogSec */
 
 struct session session;
@@ -41,11 +43,11 @@ int session_heed(int fd)
 	return epoll_ctl(events, EPOLL_CTL_ADD, fd, &(struct epoll_event){ .events = EPOLLIN });
 }
 
-int session_open(const char *service)
+int session_open(const char *service, bool shared)
 {
 	sigset_t set;
 
-	session.presence = (struct presence){ .service = service, .known = true };
+	session.presence = (struct presence){ .service = service, .known = !shared };
 	sigemptyset(&set);
 	sigaddset(&set, SIGTERM);
 	sigaddset(&set, SIGINT);
@@ -167,12 +169,12 @@ static const char *session_exchange(void)
 	uint64_t revision;
 
 	in_touch = false;
-	/* A host that was replaced comes back under another id. */
-	if (!presence->lease || cut_off) {
-		if (group_get(netlink, session.group, &state))
-			return netlink->error;
-		presence->self = state.self;
-	}
+	if (group_get(netlink, session.group, &state))
+		return netlink->error;
+	/* A host may come back under another id. The others would wait for its former self. */
+	if (presence->self != state.self)
+		presence_end(presence, session.store);
+	presence->self = state.self;
 	result = renew_leases();
 	if (result)
 		return result->text;
@@ -249,7 +251,8 @@ void session_wait(uint64_t deadline)
 void session_report(enum role role, const char *trouble)
 {
 	struct host_report *report = &session.presence.report;
-	const char *but = !*trouble ? "" : role == ROLE_STANDBY ? ", but unfit: " : ": ";
+	const bool unfit = role == ROLE_STANDBY && strcmp(trouble, PLACEMENT_FOLLOW);
+	const char *but = !*trouble ? "" : unfit ? ", but unfit: " : ": ";
 
 	if (role == report->role && !strcmp(trouble, report->trouble))
 		return;
@@ -290,31 +293,87 @@ static void update_stop(bool publish)
 	struct paxos_item items[2];
 
 	change_stop(items, publish);
-	if (session.view.stop.host ? session.view.stop.host == session.presence.self : stuck)
+	if (session.view.stop.host ? session.view.stop.host == session.presence.self || has_claim() : stuck)
 		session_change(items, 2);
 }
 
+static struct paxos_bytes own_key(char key[PLACEMENT_KEY], const char *field)
+{
+	return placement_key(key, session.presence.service, field, 0);
+}
+
+/* It fails if the service was stopped or removed since the view was read. */
 void session_claim(void)
 {
 	const struct presence *presence = &session.presence;
-	char owner[PLACEMENT_KEY], move[PLACEMENT_KEY], id[4];
-	const struct paxos_bytes key = placement_key(owner, presence->service, "owner", 0);
+	const struct placement *view = &session.view;
+	char owner[PLACEMENT_KEY], move[PLACEMENT_KEY], mode[PLACEMENT_KEY], last[PLACEMENT_KEY];
+	char define[PLACEMENT_KEY], id[4], moves[32];
 	struct paxos_item stop[2];
 
 	if (cut_off || !presence->lease || session.inert.cause || !session_is_vacant() ||
 	    presence_renew(&session.claim, store_in_time(), presence->renewed))
 		return;
 	change_stop(stop, true);
+	own_key(owner, "owner");
+	own_key(last, "last");
 	snprintf(id, sizeof(id), "%u", presence->self);
+	snprintf(moves, sizeof(moves), "%s %" PRIu64, id,
+		 view->last.moves + (view->last.host && view->last.host != presence->self));
 	session_change((struct paxos_item[]){
-		paxos_if(PAXOS_KV_TARGET_VERSION, key, PAXOS_KV_RELATION_EQUAL, 0),
+		paxos_if(PAXOS_KV_TARGET_VERSION, paxos_string(owner), PAXOS_KV_RELATION_EQUAL, 0),
 		paxos_if(PAXOS_KV_TARGET_VERSION, paxos_string(PAXOS_KEYS_INERT),
 			 PAXOS_KV_RELATION_EQUAL, 0),
+		paxos_if(PAXOS_KV_TARGET_MOD, own_key(mode, "mode"), PAXOS_KV_RELATION_EQUAL,
+			 view->mode_mod),
+		paxos_if(PAXOS_KV_TARGET_MOD, paxos_string(last), PAXOS_KV_RELATION_EQUAL,
+			 view->last.mod),
+		paxos_if(PAXOS_KV_TARGET_VERSION, own_key(define, "define"),
+			 view->shared || !presence->known ? PAXOS_KV_RELATION_GREATER :
+							    PAXOS_KV_RELATION_EQUAL, 0),
 		stop[0], stop[1],
-		paxos_put(PAXOS_KV_SECTION_THEN, key, paxos_string(id), session.claim.lease),
-		paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE,
-			 placement_key(move, presence->service, "move", 0)),
-	}, 6);
+		paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(owner), paxos_string(id),
+			  session.claim.lease),
+		paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(last), paxos_string(moves), 0),
+		paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE, own_key(move, "move")),
+	}, 10);
+}
+
+void session_abandon(void)
+{
+	const struct placement *view = &session.view;
+	char owner[PLACEMENT_KEY], host[PLACEMENT_KEY];
+	static struct group_state state;
+	struct paxos_item stop[2];
+
+	paxos_client_set_timeout(session.store, ABANDON_MS);
+	if (group_get(netlink, session.group, &state) ||
+	    placement_read(session.store, session.presence.service, PAXOS_F_LOCAL, &session.view)->error ||
+	    view->owner != state.self)
+		return;
+	change_stop(stop, false);
+	own_key(owner, "owner");
+	paxos_call(session.store, &(struct paxos_request){
+		.op = PAXOS_OP_TXN,
+		.items = (struct paxos_item[]){
+			paxos_if(PAXOS_KV_TARGET_LEASE, paxos_string(owner),
+				 PAXOS_KV_RELATION_EQUAL, view->owner_lease),
+			stop[0], stop[1],
+			paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE, paxos_string(owner)),
+			paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE,
+				 placement_key(host, session.presence.service, "host", state.self)),
+		},
+		.n_items = 5,
+	});
+}
+
+void session_note_vacancy(void)
+{
+	struct paxos_item items[2];
+
+	change_stop(items, false);
+	if (placement_holder(&session.view) && session_is_vacant())
+		session_change(items, 2);
 }
 
 void session_set_stuck(bool is_stuck)

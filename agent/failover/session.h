@@ -36,7 +36,7 @@ extern struct session session;
 
 uint64_t session_now(void);
 /* These return 0, or -1 with errno. */
-int session_open(const char *service);
+int session_open(const char *service, bool shared);
 int session_join(struct netlink *kernel, uint32_t group);
 /* End session_wait() whenever @fd is readable, until it is closed. */
 int session_heed(int fd);
@@ -56,10 +56,14 @@ bool session_owns(void);
 bool session_is_vacant(void);
 /* Become the owner, if that is so. */
 void session_claim(void);
+/* Without a claim, publish that the units of a silent owner have stopped, if that is so. */
+void session_note_vacancy(void);
 /* Publish that this host's stop has failed, so that time proves nothing; or take that back. */
 void session_set_stuck(bool is_stuck);
 /* Give up the service and the report. All parts must have stopped. */
 void session_release(void);
+/* The same for the claim of a process that was killed. If this fails, that expires. */
+void session_abandon(void);
 /* Set a field of the service, or delete it if @value is NULL. */
 void session_set(const char *field, uint8_t host, const char *value);
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <fnmatch.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <sodium.h>
 #include "base/config_table.h"
@@ -8,13 +10,14 @@
 #include "settings.h"
 
 #define UNIT_MAX	255
+#define COMMAND		(CONFIG_REPEATED | CONFIG_PATH | CONFIG_SECRET | CONFIG_COMMAND)
 
 static const char *add_part(struct settings *settings, const struct part_spec *part)
 {
 	unsigned int at = settings->n_parts;
 
 	if (at == PARTS_MAX)
-		return "among the first 32 volumes, addresses, units and checks: that is the limit";
+		return "among the first 32 volumes, addresses, units and commands: that is the limit";
 	for (unsigned int i = 0; i < at; i++) {
 		const struct part_spec *other = &settings->parts[i];
 
@@ -74,17 +77,53 @@ static const char *set_unit(struct settings *settings, const char *value)
 	if (strchr(".-@", *value) || strlen(part.name) > UNIT_MAX || strstr(part.name, "@.") ||
 	    value[strspn(value, PAXOS_VOLUME_LETTERS ":@\\")])
 		return "the name of a systemd unit, such as nfs-server.service";
+	if (settings->shared && matches(part.name, "@(paxos*|systemd-*|*getty*|debug-shell.*|emergency.*|rescue.*)"))
+		return "an application's: a shared definition cannot name a console, or a unit of systemd or paxos";
+	return add_part(settings, &part);
+}
+
+bool settings_is_program(const char *command)
+{
+	return !strncmp(command, SETTINGS_CHECKS, strlen(SETTINGS_CHECKS)) &&
+	       placement_name_fits(command + strlen(SETTINGS_CHECKS));
+}
+
+/* Whoever has the group's key, or can have a backup restored, writes a shared definition. */
+static const char *add_command(struct settings *settings, enum part_kind kind, const char *value)
+{
+	struct part_spec part = { .kind = kind };
+
+	if (settings->shared && !settings_is_program(value))
+		return "a program in " SETTINGS_CHECKS ", without arguments: a shared definition contains no commands";
+	if (!*value || strlen(value) >= sizeof(part.name))
+		return "a shell command of 1 to 1023 bytes";
+	strcpy(part.name, value);
+	settings->n_conditions += kind != PART_CHECK;
 	return add_part(settings, &part);
 }
 
 static const char *set_check(struct settings *settings, const char *value)
 {
-	struct part_spec part = { .kind = PART_CHECK };
+	return add_command(settings, PART_CHECK, value);
+}
 
-	if (!*value || strlen(value) >= sizeof(part.name))
-		return "a shell command of 1 to 1023 bytes";
-	strcpy(part.name, value);
-	return add_part(settings, &part);
+static const char *set_condition(struct settings *settings, const char *value)
+{
+	return add_command(settings, PART_CONDITION, value);
+}
+
+static const char *set_follow(struct settings *settings, const char *value)
+{
+	return add_command(settings, PART_FOLLOW, value);
+}
+
+static const char *add_host(struct settings *settings, const char *value)
+{
+	if (!placement_name_fits(value) ||
+	    strlen(settings->hosts) + strlen(value) + 1 >= sizeof(settings->hosts))
+		return "host names or member ids, up to 1000 bytes in all";
+	strcat(strcat(settings->hosts, value), " ");
+	return NULL;
 }
 
 static const char *note_start(struct settings *settings, const char *value)
@@ -103,7 +142,10 @@ static const struct config_key keys[] = {
 	{ "Volume", CONFIG_REPEATED, .set = set_volume },
 	{ "Address", CONFIG_REPEATED, .set = set_address },
 	{ "Unit", CONFIG_REPEATED | CONFIG_LIST, .set = set_unit },
-	{ "Check", CONFIG_REPEATED | CONFIG_PATH | CONFIG_SECRET | CONFIG_COMMAND, .set = set_check },
+	{ "Check", COMMAND, .set = set_check },
+	{ "Condition", COMMAND, .set = set_condition },
+	{ "Follow", COMMAND, .set = set_follow },
+	{ "Hosts", CONFIG_REPEATED | CONFIG_LIST, .set = add_host },
 	{ "Tolerance", 0, LONG_TIME(policy.tolerance) },
 	{ "StartTimeout", 0, LONG_TIME(policy.start), .set = note_start },
 	{ "StopTimeout", 0, LONG_TIME(policy.stop) },
@@ -120,10 +162,14 @@ static int check_whole(struct settings *settings, struct config_lines *file)
 	FILE *text;
 
 	for (unsigned int i = 0; i < settings->n_parts; i++)
-		moves |= settings->parts[i].kind != PART_CHECK;
+		moves |= settings->parts[i].kind < PART_CHECK;
 	if (!moves)
 		return config_fault(file, 0, "there is no Volume, Address or Unit");
-	if (file->mode & S_IWOTH)
+	if (settings->shared && settings->group)
+		return config_fault(file, 0, "a shared definition has no Group: it is for the group that stores it");
+	if (!settings->shared && !file->lenient && *settings->hosts)
+		return config_fault(file, 0, "Hosts is only for paxosctl failover add: a local file is for the hosts that have it");
+	if (!settings->shared && file->mode & S_IWOTH)
 		return config_fault(file, 0, "any user can change what it runs as root: chmod o-w");
 	text = open_memstream(&settings->text, &size);
 	for (unsigned int i = 1; text && i <= file->n_lines && file->lines[i]; i++)
@@ -131,21 +177,62 @@ static int check_whole(struct settings *settings, struct config_lines *file)
 	return text && !fclose(text) ? 0 : config_fault(file, 0, "out of memory");
 }
 
-int settings_read(struct settings *settings, const char *path, bool lenient, char *error,
-		  size_t size)
+static int read_file(struct settings *settings, struct config_lines *file, bool shared)
 {
-	struct config_lines file = { .path = path, .error = error, .size = size, .lenient = lenient };
 	int result;
 
 	*settings = (struct settings){
+		.shared = shared,
 		.lease = 5000,
 		.kill_after = 4000,
 		.policy = { .tolerance = 10000, .start = 300000, .stop = 90000 },
 	};
-	result = config_read_table(&file, keys, sizeof(keys) / sizeof(*keys), settings) ?:
-		 check_whole(settings, &file);
-	config_unload(&file);
+	result = config_read_table(file, keys, sizeof(keys) / sizeof(*keys), settings) ?:
+		 check_whole(settings, file);
+	config_unload(file);
 	return result;
+}
+
+int settings_read(struct settings *settings, const char *path, bool lenient, char *error,
+		  size_t size)
+{
+	struct config_lines file = { .path = path, .error = error, .size = size, .lenient = lenient };
+
+	return read_file(settings, &file, false);
+}
+
+static int given_fd;
+
+static int open_given(const char *name)
+{
+	(void)name;
+	return given_fd;
+}
+
+int settings_read_shared(struct settings *settings, const char *name, int fd, char *error,
+			 size_t size)
+{
+	struct config_lines file = { .path = name, .error = error, .size = size, .open = open_given };
+
+	given_fd = fd;
+	return read_file(settings, &file, true);
+}
+
+/* Either name may have a domain that the other lacks. */
+bool settings_name_host(const struct settings *settings, const char *name, uint8_t id)
+{
+	size_t length, shorter;
+	char *end;
+
+	for (const char *word = settings->hosts; *word; word += length + 1) {
+		length = strcspn(word, " ");
+		shorter = length < strlen(name) ? length : strlen(name);
+		if ((strtoul(word, &end, 10) == id && *end == ' ') ||
+		    (!strncasecmp(word, name, shorter) && strchr(". ", word[shorter]) &&
+		     strchr(".", name[shorter])))
+			return true;
+	}
+	return !*settings->hosts;
 }
 
 /* Volumes and addresses are exclusive anyway. Like the lease, this has a fifth to spare. */
@@ -167,7 +254,7 @@ uint32_t settings_digest(const struct settings *settings)
 		const struct part_spec *part = &settings->parts[i];
 
 		crypto_hash_sha256(hash, (const unsigned char *)part->name, strlen(part->name));
-		if (part->kind != PART_CHECK)
+		if (part->kind < PART_CHECK)
 			digest += hash[0] << 16 | hash[1] << 8 | hash[2];
 	}
 	return digest;

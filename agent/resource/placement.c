@@ -17,21 +17,46 @@ bool placement_is_drained(const struct placement *placement, uint8_t id)
 	return id && placement->drained >> (id - 1) & 1 && !placement_volume(placement);
 }
 
+const char *placement_hold(const struct placement *placement)
+{
+	if (placement->mode == PLACEMENT_STOPPED)
+		return "it is stopped until paxosctl failover start";
+	if (placement->mode == PLACEMENT_PAUSED)
+		return "it is paused until paxosctl failover start";
+	return placement->maintenance && !placement_volume(placement) ?
+	       "it is paused until paxosctl maintenance off" : NULL;
+}
+
+static const char *unfitness(const struct placement *placement, uint8_t id)
+{
+	const struct host_report *report = &placement->hosts[id].report;
+
+	if (report->role != ROLE_STANDBY || id == placement->owner)
+		return "it is not a standby";
+	if (*report->trouble)
+		return report->trouble;
+	return placement_is_drained(placement, id) ? "it is drained" : NULL;
+}
+
+unsigned int placement_standbys(const struct placement *placement)
+{
+	unsigned int n = 0;
+
+	for_each_host(id)
+		n += !unfitness(placement, id) || (!strcmp(unfitness(placement, id), PLACEMENT_FOLLOW) &&
+						   !placement_is_drained(placement, id));
+	return n;
+}
+
 const char *placement_obstacle(const struct placement *placement, uint8_t id,
 			       char text[PLACEMENT_LINE])
 {
-	const struct placement_host *host = &placement->hosts[id];
+	/* A paused service that has ended, as after a lost quorum, starts again where it was. */
+	const bool returns = placement->mode != PLACEMENT_STOPPED && !placement->owner &&
+			     (!placement->last.host || id == placement->last.host);
+	const char *why = unfitness(placement, id) ?: returns ? NULL : placement_hold(placement);
 
-	if (host->report.role != ROLE_STANDBY || id == placement->owner)
-		return strcpy(text, "it is not a standby");
-	if (host->failures >= PLACEMENT_TRIES) {
-		snprintf(text, PLACEMENT_LINE, "barred after %u failures (%s); repair it, then run paxosctl failover retry %s",
-			 host->failures, host->failure, placement->name);
-		return text;
-	}
-	if (*host->report.trouble)
-		return strcpy(text, host->report.trouble);
-	return placement_is_drained(placement, id) ? strcpy(text, "it is drained") : NULL;
+	return why ? strcpy(text, why) : NULL;
 }
 
 uint8_t placement_holder(const struct placement *placement)
@@ -82,6 +107,8 @@ const char *placement_handover(const struct placement *placement)
 	const uint8_t next = placement_successor(placement);
 	const struct placement_host *host = &placement->hosts[next];
 
+	if (placement->mode == PLACEMENT_STOPPED)
+		return "it was stopped for all hosts";
 	if (!next)
 		return NULL;
 	if (next == placement->move)
@@ -139,10 +166,14 @@ static bool is_down(const struct placement *placement, uint64_t token, char text
 		       owner->role == ROLE_RUNNING ? "failing" : role_names[owner->role],
 		       holder, owner->name, *owner->trouble ? ": " : "", owner->trouble);
 	} else {
-		if (!placement->known)
+		if (!placement->known || placement->mode == PLACEMENT_STOPPED)
 			return false;
 		append(text, " is not %s on any host", volume ? "open" : "running");
-		if (!placement_successor(placement) && !append_obstacle(placement, text))
+		if (placement_successor(placement) || append_obstacle(placement, text))
+			return true;
+		if (placement->shared)
+			append(text, ": run systemctl enable --now paxos-failover on its hosts");
+		else
 			append(text, ": waiting for paxos-%s@%s to start; see %s.md",
 			       volume ? "volume" : "failover", volume ?: placement->name,
 			       volume ? "volumes" : "failover");
@@ -159,7 +190,13 @@ enum placement_health placement_judge(const struct placement *placement, uint64_
 		 volume ?: placement->name);
 	if (is_down(placement, token, text))
 		return PLACEMENT_DOWN;
-	if (placement->known && !placement_successor(placement)) {
+	if (placement->mode == PLACEMENT_STOPPED)
+		return PLACEMENT_FINE;
+	if (placement->mode == PLACEMENT_PAUSED) {
+		append(text, " does not fail over: %s", placement_hold(placement));
+		return PLACEMENT_NO_STANDBY;
+	}
+	if (placement->known && !placement_standbys(placement)) {
 		append(text, " has no fit standby");
 		append_obstacle(placement, text);
 		return PLACEMENT_NO_STANDBY;
@@ -170,8 +207,9 @@ enum placement_health placement_judge(const struct placement *placement, uint64_
 		if (report->role &&
 		    report->digest != placement->hosts[placement->owner].report.digest &&
 		    placement->owner) {
-			append(text, " has different parts on hosts %u and %u: make their files equal, reload, and move it",
-			       placement->owner, id);
+			append(text, " has different parts on hosts %u and %u: %s", placement->owner, id,
+			       placement->shared ? "move it, or stop and start it. A local file overrides its definition" :
+						   "make their files equal, reload, and move it");
 			return PLACEMENT_NO_STANDBY;
 		}
 	}

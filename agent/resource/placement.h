@@ -13,6 +13,9 @@
  *	failed	"COUNT REASON": how often the service has failed on the host
  *	prefer	the id of the host to return to
  *	move	the id of the next owner; deleted by whichever host claims the service
+ *	last	"HOST MOVES": who claimed it last, and how often that has been another host
+ *	mode	"stopped" or "paused"
+ *	define	the text of a shared definition
  *	known	the service should be running, even if no host reports
  *	stuck	the token of a volume's holder that could not close it
  *	drain	below the name PLACEMENT_ALL: the host takes no service
@@ -32,7 +35,8 @@
 #define PLACEMENT_TEXT	256
 #define PLACEMENT_LINE	512
 #define PLACEMENT_CHECK	"the check fails"	/* after this and a colon, text is private */
-#define PLACEMENT_TRIES	3	/* on each host */
+#define PLACEMENT_FOLLOW "Follow does not succeed here"	/* the trouble of a standby that is fine */
+#define PLACEMENT_DEFINITION 4096	/* bytes of a shared one */
 #define PLACEMENT_NEVER	UINT32_MAX	/* the stop time of a host whose stop has failed */
 
 enum role {
@@ -45,6 +49,15 @@ enum role {
 };
 
 extern const char *const role_names[ROLES];
+
+enum placement_mode {
+	PLACEMENT_NORMAL,
+	PLACEMENT_PAUSED,
+	PLACEMENT_STOPPED,
+	PLACEMENT_MODES
+};
+
+extern const char *const placement_modes[PLACEMENT_MODES];
 
 /**
  * struct host_report - what a host says about itself
@@ -63,15 +76,23 @@ struct host_report {
 
 /**
  * struct placement - the keys of one service; all text is printable ASCII
+ * @shared: it has a shared definition
+ * @maintenance: the group is in that mode; like @drained, it is the same for all services
+ * @mode_mod: the mod revision of that key, or 0
  * @drained: set of hosts, by 1 << (id - 1)
- * @stop: that key, and its mod revision; or zeroes
+ * @stop, @last: that key, and its mod revision; or zeroes
  * @hosts: by member id
  */
 struct placement {
 	char name[PLACEMENT_NAME];
-	bool known;
+	bool known, shared, maintenance;
+	enum placement_mode mode;
 	uint8_t owner, prefer, move;
-	uint64_t owner_lease, drained, stuck;
+	uint64_t mode_mod, owner_lease, drained, stuck;
+	struct {
+		uint8_t host;
+		uint64_t moves, mod;
+	} last;
 	struct {
 		uint8_t host;
 		uint32_t ms;
@@ -96,15 +117,22 @@ void placement_write_report(char text[PLACEMENT_LINE], const struct host_report 
 /* The request for the keys of @name, or of all services if that is NULL. */
 const struct paxos_result *placement_list(struct paxos_client *client, const char *name,
 					  uint32_t flags);
+/* Set @placement->maintenance, which placement_next() leaves alone. */
+const struct paxos_result *placement_read_maintenance(struct paxos_client *client, uint32_t flags,
+						      struct placement *placement);
 /* Decode the next service of such a list. *@at begins as 0. False: there is none. */
 bool placement_next(struct placement *placement, const struct paxos_result *list, size_t *at);
-/* Read one service. After an error, which is in the result, @placement is unchanged. */
+/* Read one service. After an error, which is in the result, its keys are as before. */
 const struct paxos_result *placement_read(struct paxos_client *client, const char *name,
 					  uint32_t flags, struct placement *placement);
 
 /* The volume's name if these are its standbys, else NULL. */
 const char *placement_volume(const struct placement *placement);
 bool placement_is_drained(const struct placement *placement, uint8_t id);
+/* Why the service does not move, whatever the hosts say; or NULL. */
+const char *placement_hold(const struct placement *placement);
+/* How many standbys could take over if nothing held it, or once their Follow succeeds. */
+unsigned int placement_standbys(const struct placement *placement);
 /* Why host @id cannot take over, in @text; NULL: it can. */
 const char *placement_obstacle(const struct placement *placement, uint8_t id,
 			       char text[PLACEMENT_LINE]);

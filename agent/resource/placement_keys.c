@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The format of the keys that placement.h lists. Unknown fields and words are skipped. */
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include "base/plain_text.h"
@@ -11,6 +12,12 @@ const char *const role_names[ROLES] = {
 	[ROLE_STARTING] = "starting",
 	[ROLE_RUNNING] = "running",
 	[ROLE_STOPPING] = "stopping",
+};
+
+const char *const placement_modes[PLACEMENT_MODES] = {
+	[PLACEMENT_NORMAL] = "normal",
+	[PLACEMENT_PAUSED] = "paused",
+	[PLACEMENT_STOPPED] = "stopped",
 };
 
 bool placement_name_fits(const char *name)
@@ -88,6 +95,17 @@ static void take_field(struct placement *placement, const char *field, uint8_t i
 		placement->prefer = parse_id(value);
 	} else if (!strcmp(field, "move")) {
 		placement->move = parse_id(value);
+	} else if (!strcmp(field, "last")) {
+		placement->last.host = sscanf(value, "%*u %19" SCNu64, &placement->last.moves) == 1 ?
+				       parse_id(value) : 0;
+		placement->last.mod = pair->mod;
+	} else if (!strcmp(field, "mode")) {
+		for (enum placement_mode mode = 0; mode < PLACEMENT_MODES; mode++)
+			if (!strcmp(value, placement_modes[mode]))
+				placement->mode = mode;
+		placement->mode_mod = pair->mod;
+	} else if (!strcmp(field, "define")) {
+		placement->shared = true;
 	} else if (!strcmp(field, "known")) {
 		placement->known = true;
 	} else if (!strcmp(field, "stuck")) {
@@ -97,7 +115,10 @@ static void take_field(struct placement *placement, const char *field, uint8_t i
 
 static void begin_service(struct placement *placement, const char *name, uint64_t drained)
 {
+	const bool maintenance = placement->maintenance;
+
 	memset(placement, 0, sizeof(*placement));
+	placement->maintenance = maintenance;
 	snprintf(placement->name, sizeof(placement->name), "%s", name);
 	placement->drained = drained;
 }
@@ -164,12 +185,26 @@ const struct paxos_result *placement_list(struct paxos_client *client, const cha
 	});
 }
 
+const struct paxos_result *placement_read_maintenance(struct paxos_client *client, uint32_t flags,
+						      struct placement *placement)
+{
+	const struct paxos_result *list = paxos_call(client, &(struct paxos_request){
+		.op = PAXOS_OP_LIST, .flags = flags, .key = paxos_string(PAXOS_KEYS_MAINTENANCE),
+	});
+
+	if (!list->error)
+		placement->maintenance = list->n_pairs;
+	return list;
+}
+
 const struct paxos_result *placement_read(struct paxos_client *client, const char *name,
 					  uint32_t flags, struct placement *placement)
 {
 	const struct paxos_result *list = placement_list(client, PLACEMENT_ALL, flags);
 	const uint64_t drained = take_drained(list, &(size_t){ 0 });
 
+	if (!list->error)
+		list = placement_read_maintenance(client, PAXOS_F_LOCAL, placement);
 	if (!list->error)
 		list = placement_list(client, name, PAXOS_F_LOCAL);
 	if (list->error)

@@ -32,6 +32,7 @@ const struct option_spec confirm_options[] = {
 static const char *const lasting[] = {
 	PAXOS_KEYS_FORMER "*", PAXOS_KEYS_DLM "volume/*", PLACEMENT_KEYS "*/drain/*",
 	PLACEMENT_KEYS "*/prefer/*", PLACEMENT_KEYS "*/known/*", PLACEMENT_KEYS "*/failed/*",
+	PLACEMENT_KEYS "*/define/*", PLACEMENT_KEYS "*/mode/*", PLACEMENT_KEYS "*/last/*",
 	PAXOS_KEYS_INERT, NULL,
 };
 

@@ -1,20 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The commands that steer services. They only change keys; paxos-failover acts on them. */
-#include <poll.h>
 #include <stdlib.h>
+#include "failover.h"
 #include "hosts.h"
 #include "paxosctl/cli/subcommands.h"
 #include "paxosctl/cli/view.h"
-#include "paxosctl/store/kv.h"
-#include "resource/placement.h"
 
-#define LOOK_MS	200
-#define REPORT_MS	5000	/* for a paxos-failover that has just started */
+#define NAME_MS	5000	/* for a host to report its name */
 #define OPTION_QUORUM { "timeout", 't', "TIME", "how long to wait for a quorum (default: 5s)" }
 
 const struct option_spec failover_options[] = {
 	OPTION_GROUP,
 	OPTION_QUORUM,
+	OPTION_END
+};
+
+const struct option_spec failover_add_options[] = {
+	OPTION_GROUP,
+	OPTION_QUORUM,
+	{ "file", 'f', "FILE", "read the definition from this file; -: standard input" },
 	OPTION_END
 };
 
@@ -32,50 +36,12 @@ const struct option_spec failover_retry_options[] = {
 	OPTION_END
 };
 
-/* The one that was read last. */
-static struct placement service;
-
-#define tell(...) (print_json ? (void)0 : (print(__VA_ARGS__), (void)print_flush()))
-
-/* @kind: what @name may begin with. */
-static int read_keys(struct store *store, const char *name, const char *kind)
-{
-	const struct paxos_result *list;
-
-	if (placement_name_fits(strncmp(name, kind, strlen(kind)) ? name : name + strlen(kind))) {
-		list = placement_read(store->client, name, 0, &service);
-		if (list->error || service.known)
-			return store_complain(store, list->error, list->text);
-	}
-	return wrong(store->arguments, "no service is called '%s': see paxosctl failover list", name);
-}
-
-static int read_service(struct store *store, const char *name)
-{
-	return read_keys(store, name, "");
-}
-
-/*
- * systemctl start returns before a host has checked its parts and reported. Returns false
- * once this command has waited long enough for that.
- */
-static bool wait_for_reports(void)
-{
-	static int waited_ms;
-
-	if (waited_ms >= REPORT_MS)
-		return false;
-	poll(NULL, 0, LOOK_MS);
-	waited_ms += LOOK_MS;
-	return true;
-}
-
 /* A host's name may be known only once it has reported. */
 static int find_host(struct store *store, const char *host, uint8_t *found)
 {
 	/* This opens the local replica, which has the names, and brings it up to date. */
 	return store_call(store, &(struct paxos_request){ .op = PAXOS_OP_BARRIER }) ?:
-	       host_find(store->arguments, store->group, host, REPORT_MS, found);
+	       host_find(store->arguments, store->group, host, NAME_MS, found);
 }
 
 /* After a mistyped id, the administrator would take down a host that was not drained. */
@@ -92,91 +58,57 @@ static int check_member(struct store *store, uint8_t id)
 static int set_field(struct store *store, const char *name, const char *field, uint8_t host,
 		     uint8_t value)
 {
-	char text[PLACEMENT_KEY], number[4];
-	const struct paxos_bytes key = placement_key(text, name, field, host);
-	struct paxos_item item = paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE, key);
+	char number[4];
 
 	snprintf(number, sizeof(number), "%u", value);
-	if (value)
-		item = paxos_put(PAXOS_KV_SECTION_THEN, key, paxos_string(number), 0);
-	return store_txn(store, &item, 1);
+	return service_set(store, name, field, host, value ? number : NULL);
 }
 
-static int delete_fields(struct store *store, const char *name, const char *prefix)
-{
-	char key[PLACEMENT_KEY];
-
-	snprintf(key, sizeof(key), PLACEMENT_KEYS "%s/%s", name, prefix);
-	return store_txn(store, (struct paxos_item[]){
-		paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE_PREFIX, paxos_string(key)),
-	}, 1);
-}
-
-static int complain_of_health(struct store *store)
-{
-	char text[PLACEMENT_LINE];
-
-	placement_judge(&service, 0, text);
-	return wrong(store->arguments, "%s", text);
-}
-
-/* Does the takeover wait for a silent host whose stop has failed? */
-static bool is_blocked(void)
-{
-	char why[PLACEMENT_LINE];
-
-	return service.stop.ms == PLACEMENT_NEVER && placement_delay(&service, service.stop.host, why);
-}
-
-/* Show the progress of @name until it runs where it will stay, or cannot go on. */
-static int follow(struct store *store, const char *name)
-{
-	char line[PLACEMENT_LINE], shown[PLACEMENT_LINE] = "";
-	const struct host_report *owner;
-	bool staying;
-	int result;
-
-	for (; !(result = read_service(store, name)); poll(NULL, 0, LOOK_MS)) {
-		owner = &service.hosts[service.owner].report;
-		if (is_blocked() || (service.owner ? owner->role == ROLE_STOPPING && *owner->trouble :
-						     !placement_successor(&service)))
-			return complain_of_health(store);
-		staying = owner->role == ROLE_RUNNING && !placement_handover(&service);
-		if (!staying && owner->role != ROLE_STARTING && owner->role != ROLE_STOPPING)
-			continue;
-		snprintf(line, sizeof(line), "%s is %s on host %u (%s)%s%s", name,
-			 role_names[owner->role], service.owner, owner->name,
-			 *owner->trouble ? ": " : "", owner->trouble);
-		if (strcmp(line, shown))
-			tell("%s\n", strcpy(shown, line));
-		if (staying)
-			break;
-	}
-	return result;
-}
-
-/* Does @host report on the service? 0: any host but its owner. */
-static bool has_reported(uint8_t host)
-{
-	for_each_host(id)
-		if (service.hosts[id].report.role && (host ? id == host : id != service.owner))
-			return true;
-	return false;
-}
-
-/* As read_service(), but gives @host time to report. */
+/* As service_read(), but gives @host time to report. */
 static int await_report(struct store *store, const char *name, uint8_t host)
 {
 	int result;
 
 	do
-		result = read_service(store, name);
-	while (!result && !has_reported(host) && wait_for_reports());
+		result = service_read(store, name, "");
+	while (!result && !service_has_report(host) && service_nap());
 	return result;
+}
+
+/* Has a service that was healthy @before failed on another host since? Then @why says how. */
+static bool has_failed(const struct placement *before, char why[PLACEMENT_LINE])
+{
+	for_each_host(id) {
+		const struct placement_host *host = &service.hosts[id];
+		const char *failure = host->failures > before->hosts[id].failures ? host->failure :
+				      host->report.role == ROLE_RUNNING ? host->report.trouble : "";
+
+		if (*failure && id != before->owner && service_is_healthy(before))
+			return snprintf(why, PLACEMENT_LINE, "%s failed on host %u: %s", service.name, id,
+					failure);
+	}
+	return false;
+}
+
+/* Follow a service that leaves the owner that it had @before. If it fails, send it back. */
+static int await_move(struct store *store, const struct placement *before, bool drained)
+{
+	const char *name = before->name;
+	char why[PLACEMENT_LINE];
+	int result = service_follow(store, name, service_failures(before));
+
+	if (!has_failed(before, why))
+		return result ?: service_settle(store, name);
+	tell("%s\n", why);
+	result = (drained ? set_field(store, PLACEMENT_ALL, "drain", before->owner, 0) : EXIT_FINE) ?:
+		 set_field(store, name, "move", 0, before->owner) ?: service_await_start(store, name);
+	return result ?: wrong(store->arguments, "%s. It is %s on host %u", why,
+			       service.owner == before->owner ? "back" : "now", service.owner);
 }
 
 int run_failover_move(struct store *store)
 {
+	static struct placement before;
 	const struct arguments *arguments = store->arguments;
 	const char *name = store->arguments->operands[0];
 	const char *host = arguments->n_operands > 1 ? arguments->operands[1] : NULL;
@@ -184,13 +116,14 @@ int run_failover_move(struct store *store)
 	uint8_t to = 0;
 	int result;
 
-	result = read_service(store, name) ?: (host ? find_host(store, host, &to) : 0) ?:
+	result = service_read(store, name, "") ?: (host ? find_host(store, host, &to) : 0) ?:
 		 await_report(store, name, to);
 	if (result)
 		return result;
 	to = to ?: placement_successor(&service);
 	if (!to)
-		return complain_of_health(store);
+		return service_complain(store);
+	before = service;
 	if (to != service.owner) {
 		if (placement_obstacle(&service, to, why))
 			return wrong(arguments, "host %u cannot take %s: %s", to, name, why);
@@ -199,7 +132,7 @@ int run_failover_move(struct store *store)
 				     name, service.prefer);
 		result = set_field(store, name, "move", 0, to);
 	}
-	result = result ?: follow(store, name);
+	result = result ?: await_move(store, &before, false);
 	if (result || service.owner == to)
 		return result;
 	return wrong(arguments, "%s did not stay on host %u: %s", name, to,
@@ -213,7 +146,7 @@ int run_failover_prefer(struct store *store)
 	uint8_t id = 0;
 	int result;
 
-	result = read_service(store, name);
+	result = service_read(store, name, "");
 	if (!result && strcmp(host, "none"))
 		result = find_host(store, host, &id);
 	result = result ?: set_field(store, name, "prefer", 0, id);
@@ -233,10 +166,12 @@ static int await_departures(struct store *store, const struct paxos_result *list
 	for (size_t at = 0; placement_next(&before, list, &at);) {
 		if (before.owner != id)
 			continue;
-		result = await_report(store, before.name, 0) ?: follow(store, before.name);
+		result = await_report(store, before.name, 0) ?: await_move(store, &before, true);
 		if (!result && service.owner == id)
-			result = complain_of_health(store);
+			result = service_complain(store);
 		worst = result > worst ? result : worst;
+		if (result && *service.name && !placement_is_drained(&service, id))
+			return wrong(store->arguments, "host %u is not drained", id);
 	}
 	return worst;
 }
@@ -268,49 +203,85 @@ int run_failover_drain(struct store *store)
 		abort();
 	result = await_departures(store, list, id);
 	free(list);
-	tell("host %u takes no services until paxosctl failover drain --off %u\n", id, id);
+	if (!result || placement_is_drained(&service, id))
+		tell("host %u takes no services until paxosctl failover drain --off %u\n", id, id);
 	return result;
 }
 
 static int confirm_stop(struct store *store, const char *name)
 {
-	char text[PLACEMENT_KEY];
-	const struct paxos_bytes key = placement_key(text, name, "stop", 0);
+	char why[PLACEMENT_LINE];
 
-	if (!is_blocked())
+	if (service.stop.ms != PLACEMENT_NEVER || !placement_delay(&service, service.stop.host, why))
 		return wrong(store->arguments, "%s is not waiting for a silent host that could not stop it: see paxosctl failover list",
 			     name);
-	return store_txn(store, (struct paxos_item[]){
-		paxos_if(PAXOS_KV_TARGET_MOD, key, PAXOS_KV_RELATION_EQUAL, service.stop.mod),
-		paxos_do(PAXOS_KV_SECTION_THEN, PAXOS_KV_OPERATION_DELETE, key),
-	}, 2);
+	return service_note_stop(store, name);
 }
 
 int run_failover_retry(struct store *store)
 {
 	const char *name = store->arguments->operands[0];
-	int result = read_service(store, name);
+	int result = service_read(store, name, "");
 
 	if (!result && argument(store->arguments, "stopped"))
 		result = confirm_stop(store, name);
-	result = result ?: delete_fields(store, name, "failed/");
+	result = result ?: service_delete(store, name, "failed/");
 	if (!result)
 		tell("the failures of %s are forgotten\n", name);
 	return result;
 }
 
+static int set_mode(struct store *store, enum placement_mode mode)
+{
+	const char *name = store->arguments->operands[0];
+	const int result = service_read(store, name, "");
+
+	/* A pause would let it start. */
+	if (!result && mode == PLACEMENT_PAUSED && service.mode == PLACEMENT_STOPPED)
+		return wrong(store->arguments, "%s is stopped, and cannot be paused", name);
+	return result ?: service_set(store, name, "mode", 0, mode ? placement_modes[mode] : NULL);
+}
+
+int run_failover_stop(struct store *store)
+{
+	const char *name = store->arguments->operands[0];
+	const int result = set_mode(store, PLACEMENT_STOPPED) ?: service_await_stop(store, name);
+
+	if (!result)
+		tell("%s is stopped until paxosctl failover start %s\n", name, name);
+	return result;
+}
+
+int run_failover_pause(struct store *store)
+{
+	const char *name = store->arguments->operands[0];
+	const int result = set_mode(store, PLACEMENT_PAUSED);
+
+	if (!result)
+		tell("%s does not fail over until paxosctl failover start %s\n", name, name);
+	return result;
+}
+
+int run_failover_start(struct store *store)
+{
+	return set_mode(store, PLACEMENT_NORMAL) ?:
+	       service_await_start(store, store->arguments->operands[0]);
+}
+
 int run_failover_forget(struct store *store)
 {
 	const char *name = store->arguments->operands[0];
-	int result = read_keys(store, name, PAXOS_VOLUME_LOCK);
+	int result = service_read(store, name, PAXOS_VOLUME_LOCK);
 
+	if (!result && service.shared)
+		return wrong(store->arguments, "%s has a shared definition: use paxosctl failover remove", name);
 	for_each_host(id)
 		if (!result && service.hosts[id].report.role)
 			result = wrong(store->arguments, "stop paxos-%s@%s on host %u (%s) first",
 				       placement_volume(&service) ? "volume" : "failover",
 				       placement_volume(&service) ?: name, id,
 				       service.hosts[id].report.name);
-	result = result ?: delete_fields(store, name, "");
+	result = result ?: service_delete(store, name, "");
 	if (!result)
 		tell("%s is forgotten\n", name);
 	return result;

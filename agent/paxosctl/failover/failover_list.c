@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* failover list: what each host reports about each service. */
+#include "failover.h"
 #include "fence.h"
 #include "paxosctl/cli/subcommands.h"
-#include "paxosctl/store/kv.h"
-#include "resource/placement.h"
 
 static const char *state_of(const struct placement *service, uint8_t id)
 {
@@ -13,9 +12,14 @@ static const char *state_of(const struct placement *service, uint8_t id)
 		return "failing";
 	if (host->report.role != ROLE_STANDBY)
 		return role_names[host->report.role];
-	if (host->failures >= PLACEMENT_TRIES)
-		return "barred";
-	return *host->report.trouble ? "unfit" : "standby";
+	if (*host->report.trouble && strcmp(host->report.trouble, PLACEMENT_FOLLOW))
+		return "unfit";
+	return service->mode == PLACEMENT_STOPPED ? "stopped" : "standby";
+}
+
+static enum placement_mode mode_of(const struct placement *service)
+{
+	return service->mode ?: placement_hold(service) ? PLACEMENT_PAUSED : PLACEMENT_NORMAL;
 }
 
 static bool is_listed(const struct placement *service, uint8_t id)
@@ -38,6 +42,9 @@ static void print_as_json(const struct placement *service)
 	json_put_string("service", service->name);
 	json_maybe("owner", unless_zero(service->owner));
 	json_maybe("preferred", unless_zero(service->prefer));
+	json_put_string("mode", placement_modes[mode_of(service)]);
+	json_bool("shared", service->shared);
+	json_number("moves", service->last.moves);
 	json_put_array("hosts");
 	for_each_host(id) {
 		const struct placement_host *host = &service->hosts[id];
@@ -66,7 +73,8 @@ static void add_row(struct table *table, const struct placement *service, uint8_
 	table_cell(table, "%s", service->name);
 	table_maybe(table, unless_zero(id));
 	table_cell(table, "%s", *host->report.name ? host->report.name : "-");
-	table_cell(table, "%s%s%s", state_of(service, id),
+	table_cell(table, "%s%s%s%s", state_of(service, id),
+		   mode_of(service) == PLACEMENT_PAUSED ? ",paused" : "",
 		   id && id == service->prefer ? ",preferred" : "",
 		   placement_is_drained(service, id) ? ",drained" : "");
 	table_cell(table, "%u", host->failures);
@@ -89,7 +97,6 @@ static void add_rows(struct table *table, const struct placement *service)
 static unsigned int print_services(const struct paxos_result *list, const char *only)
 {
 	struct table table = { .columns = 6, .right = 0x12 };
-	static struct placement service;
 	unsigned int n = 0;
 
 	for (size_t at = 0; placement_next(&service, list, &at);) {
@@ -117,13 +124,15 @@ int run_failover_list(struct store *store)
 	struct inert inert;
 	int result;
 
-	list = placement_list(store->client, NULL, 0);
+	list = placement_read_maintenance(store->client, 0, &service);
+	if (!list->error)
+		list = placement_list(store->client, NULL, PAXOS_F_LOCAL);
 	result = store_complain(store, list->error, list->text);
 	if (!result && !print_services(list, only)) {
 		if (only)
 			result = wrong(arguments, "no service is called '%s'", only);
 		else if (!print_json)
-			print("no service is defined: see paxos-failover(8)\n");
+			print("no service is defined: see paxosctl failover add\n");
 	}
 	if (!result && !inert_read(store->client, PAXOS_F_LOCAL, &inert)->error)
 		fence_print_inert(&inert);

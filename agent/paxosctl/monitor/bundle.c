@@ -27,7 +27,7 @@
 
 /* Users may call their own units paxos-*, and a Check or a fence agent may log by itself. */
 #define UNITS		"paxosd@* paxos-access@* paxos-backup@* paxos-consul.* paxos-dlm.service " \
-			"paxos-dlm-wait.* paxos-etcd.* paxos-failover@* paxos-md@* paxos-vg@* " \
+			"paxos-dlm-wait.* paxos-etcd.* paxos-failover@* paxos-failover.service paxos-md@* paxos-vg@* " \
 			"paxos-volume@* paxos-volume-stop@* paxos-zookeeper.*"
 #define PROGRAMS	"paxosd paxosctl paxos-access paxos-consul paxos-dlm paxos-etcd " \
 			"paxos-failover paxos-zookeeper systemd systemd-coredump sh lvm mdadm"

@@ -66,7 +66,7 @@ static void draw_service(void)
 		host->report.role = id == 1 ? ROLE_RUNNING : rand() % 4 ? ROLE_STANDBY : ROLE_ABSENT;
 		host->report.settled = true;
 		host->report.trouble[0] = id == 1 || rand() % 4 ? 0 : '!';
-		host->failures = rand() % 2 ? 0 : rand() % (PLACEMENT_TRIES + (id > 1));
+		host->failures = rand() % 2 ? 0 : rand() % 5;
 	}
 }
 
@@ -85,8 +85,7 @@ static void a_healthy_service_comes_to_rest_on_a_fit_host(void **state)
 
 			assert_true(moves < 2);
 			assert_int_equal(host->report.role, ROLE_STANDBY);
-			assert_false(*host->report.trouble || host->failures >= PLACEMENT_TRIES ||
-				     service.drained & 1 << (next - 1));
+			assert_false(*host->report.trouble || service.drained & 1 << (next - 1));
 			/* The old owner must not win it back. */
 			service.hosts[service.owner].report.role = ROLE_STANDBY;
 			service.owner = 0;

@@ -154,6 +154,52 @@ static void only_units_without_a_volume_have_a_stop_time(void **state)
 	assert_int_equal(settings_stop_time(&settings), 10000);
 }
 
+static int read_shared(const char *text)
+{
+	int ends[2];
+
+	assert_int_equal(pipe(ends), 0);
+	assert_int_equal(write(ends[1], text, strlen(text)), strlen(text));
+	close(ends[1]);
+	free(settings.text);
+	return settings_read_shared(&settings, "web", ends[0], error, sizeof(error));
+}
+
+static void a_shared_definition_has_no_commands(void **state)
+{
+	static const char *const keys[] = { "Check", "Condition", "Follow" };
+	static const char *const refused[] = {
+		"true", SETTINGS_CHECKS, SETTINGS_CHECKS "a b", SETTINGS_CHECKS "..", SETTINGS_CHECKS "a/../../b",
+		SETTINGS_CHECKS "$(id)", "'" SETTINGS_CHECKS "a;id'", "'" SETTINGS_CHECKS "*'", "/etc/paxos/checks.d/a",
+	};
+	char text[256];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(keys) / sizeof(*keys); i++) {
+		for (size_t j = 0; j < sizeof(refused) / sizeof(*refused); j++) {
+			snprintf(text, sizeof(text), "Unit = a\n%s = %s\n", keys[i], refused[j]);
+			if (!read_shared(text) || !strstr(error, "web:2: ") || !strstr(error, "no commands"))
+				fail_msg("%s: %s", text, error);
+		}
+		snprintf(text, sizeof(text), "Unit = a\n%s = " SETTINGS_CHECKS "is-up.sh\n", keys[i]);
+		assert_int_equal(read_shared(text), 0);
+	}
+	assert_int_equal(read_shared("Unit = a\nGroup = 2"), -1);
+	assert_int_equal(read_as("Unit = a\nHosts = b", 0644), -1);
+}
+
+static void hosts_are_named_with_or_without_their_domain(void **state)
+{
+	(void)state;
+	assert_int_equal(read_shared("Unit = a\nHosts = web1, DB.example.org 12"), 0);
+	assert_true(settings_name_host(&settings, "web1.example.org", 1));
+	assert_true(settings_name_host(&settings, "db", 1));
+	assert_true(settings_name_host(&settings, "other", 12));
+	assert_false(settings_name_host(&settings, "web10", 1));
+	assert_false(settings_name_host(&settings, "web", 2));
+	assert_false(settings_name_host(&settings, "db.example.com", 1));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -161,6 +207,8 @@ int main(void)
 		cmocka_unit_test(a_mistake_is_named_with_its_line),
 		cmocka_unit_test(no_line_is_cut_short),
 		cmocka_unit_test(the_number_of_parts_is_limited),
+		cmocka_unit_test(a_shared_definition_has_no_commands),
+		cmocka_unit_test(hosts_are_named_with_or_without_their_domain),
 		cmocka_unit_test(only_the_names_of_parts_must_agree),
 		cmocka_unit_test(only_units_without_a_volume_have_a_stop_time),
 	};

@@ -121,12 +121,15 @@ PROGRAM(app_main, "app")
 	return app_stop(service, app->child_takes);
 }
 
-/* Check = probe NUMBER */
+/* Check = probe NUMBER, or Condition = fit NUMBER. The names of programs end in the same way. */
 SCRIPT(probe, "eval \"unset PAXOS_SCRIPT;")
 {
-	struct service *service = &services[atoi(__wrap_getenv("PAXOS_SCRIPT") + strlen("probe "))];
+	const char *command = __wrap_getenv("PAXOS_SCRIPT");
+	struct service *service = &services[atoi(strchr(command, '\0') - 1)];
 
 	process_sleep(draw(50 * MILLISECOND));
+	if (strstr(command, "fit"))
+		return ails(service, CONDITION_FAILS);
 	while (ails(service, CHECK_HANGS))
 		process_sleep(LOOK);
 	if (!ails(service, CHECK_FAILS) && unit_is_active(this_process->owner, service->apps->name))

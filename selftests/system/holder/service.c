@@ -10,6 +10,7 @@
 
 /* Between the last sign of trouble and the count of a failure. */
 #define AFTERMATH (30 * SECOND)
+#define CHECKS	  "/etc/paxos/checks/"
 
 struct service services[SERVICES_MAX];
 unsigned int n_services;
@@ -83,9 +84,15 @@ struct service *service_new(const char *name)
 	return service;
 }
 
-void service_write(struct service *service, struct node *node)
+static char *put_command(char *end, const struct service *service, const char *key, const char *name)
 {
-	char text[600], *end = stpcpy(text, service->parts);
+	return end + sprintf(end, service->shared ? "%s = " CHECKS "%s-%d\n" : "%s = %s %d\n", key, name,
+			     (int)(service - services));
+}
+
+static void service_text(struct service *service, char text[TEXT_SIZE])
+{
+	char *end = stpcpy(text, service->parts);
 	unsigned int i;
 
 	if (service->address) {
@@ -95,19 +102,82 @@ void service_write(struct service *service, struct node *node)
 	for (i = 0; i < service->n_apps; i++)
 		end += sprintf(end, "Unit = %s\n", service->apps[i].name);
 	if (service->checked && service->n_apps)
-		end += sprintf(end, "Check = probe %d\n", (int)(service - services));
+		end = put_command(end, service, "Check", "probe");
+	if (service->condition)
+		end = put_command(end, service, service->condition, "fit");
 	sprintf(end, "Lease = %us\nKillAfter = %us\n%s", service->lease, service->kill_after, service->lines);
-	tree_write(node->host, service->path, text);
 	service->longest = MAX(service->longest, service->lease * SECOND / 5 * 4 + service->kill_after * SECOND);
+}
+
+static void service_edit(struct service *service, struct node *node, const char *path)
+{
+	char text[TEXT_SIZE], *end;
+
+	service_text(service, text);
+	tree_write(node->host, path, text);
 	while ((end = strchr(text, '\n')))
 		*end = ';';
-	narrate("host%u# edit %s: %s", NUMBER(node), service->path, text);
+	narrate("host%u# edit %s: %s", NUMBER(node), path, text);
+}
+
+void service_write(struct service *service, struct node *node)
+{
+	service_edit(service, node, service->path);
+}
+
+const struct process *service_share(struct service *service, struct step *step, struct node *node)
+{
+	char draft[NAME_SIZE];
+
+	snprintf(draft, sizeof(draft), "/root/%s", service->name);
+	service_edit(service, node, draft);
+	return run(step, node, "paxosctl failover add --file %s %s", draft, service->name);
+}
+
+void service_publish(struct service *service, struct step *step)
+{
+	struct patience patience = { 0 };
+	const struct process *add;
+
+	while (!strstr((add = service_share(service, step, cluster_other(step, NULL)))->out.text, " is defined "))
+		if (!patience_left(&patience))
+			fail("%s cannot be defined: %s", service->name, last_line(add));
+}
+
+static void shared_says(struct process *process, const char *line)
+{
+	const struct node *node = process->owner;
+
+	journal("%s", line);
+	if (node->journal)
+		(void)ON_HOST(NULL, fprintf(node->journal, "%s\n", line));
 }
 
 void service_install(struct service *service, struct node *node)
 {
-	service_write(service, node);
-	unit_enable(node, service->daemon_name);
+	/* As in agent/failover/paxos-failover.service. */
+	static const struct unit_file shared = {
+		.name = SHARED_UNIT,
+		.start = "paxos-failover --shared",
+		.after = "paxos-dlm.service",
+		.restart = SECOND,
+		.stop_timeout = 90 * SECOND,
+		.heard = shared_says,
+		.exited = daemon_exits,
+	};
+	char path[NAME_SIZE];
+
+	if (!service->shared) {
+		service_write(service, node);
+		unit_enable(node, service->daemon_name);
+		return;
+	}
+	for (unsigned int i = 0; i < 2; i++) {
+		snprintf(path, sizeof(path), CHECKS "%s-%d", i ? "fit" : "probe", (int)(service - services));
+		tree_write(node->host, path, "");
+	}
+	unit_define(&shared);
+	unit_enable(node, SHARED_UNIT);
 }
 
 bool service_runs_on(const struct service *service, struct node *node)
@@ -172,6 +242,8 @@ static bool services_draw(struct step *step)
 		service->address = pick(step, 3) ? addresses[n_services - 1] : NULL;
 		service->n_apps = service_pick_units(step, service);
 		service->checked = pick(step, 2);
+		service->condition = pick(step, 4) ? NULL : "Condition";
+		service->shared = !pick(step, 3);
 		service->lines = lines[pick(step, COUNT(lines))];
 		service->lease = pick(step, 3) ? 5 : 2;
 		service->kill_after = pick(step, 3) ? 4 : 2;
@@ -184,19 +256,40 @@ static bool services_draw(struct step *step)
 	return n;
 }
 
+/* As soon as the first members serve. */
+static void publish_first(void *context)
+{
+	struct service *service = context;
+	struct step step = { 0 };
+
+	while (!nodes_count(VOTER))
+		task_sleep(SECOND);
+	service_publish(service, &step);
+	service->busy = false;
+}
+
 static void services_install(struct node *node)
 {
+	static bool begun;
 	struct service *service;
 
-	for_each_service(service)
-		if (service->defined)
+	for_each_service(service) {
+		if (service->defined || service->shared)
 			service_install(service, node);
+		if (service->shared && !begun) {
+			service->busy = true;
+			task_start(NULL, publish_first, service);
+		}
+	}
+	begun = true;
 }
 
 static void services_disable(struct node *node)
 {
 	const struct service *service;
 
+	if (unit_is_enabled(node, SHARED_UNIT))
+		unit_disable(node, SHARED_UNIT);
 	for_each_service(service)
 		unit_disable(node, service->daemon_name);
 }
@@ -234,9 +327,10 @@ static void services_advise(struct node *node, const char *status)
 
 	if (!text || sscanf(text, "service %79s", name) != 1)
 		return;
-	if (strstr(text, "then run paxosctl failover retry")) {
-		reached("the administrator follows the advice to retry");
-		run(NULL, node, "paxosctl failover retry %s", name);
+	if (strstr(text, "until paxosctl failover start")) {
+		run(NULL, node, "paxosctl failover start %s", name);
+	} else if (strstr(text, "move it, or stop and start it")) {
+		run(NULL, node, "paxosctl failover move %s", name);
 	} else if (strstr(text, "retry --stopped") && sscanf(host, " host %u", &id) == 1 && !has_member(id)) {
 		run(NULL, node, "paxosctl failover retry --stopped %s", name);
 	} else if (strstr(text, "it is drained") && sscanf(strstr(text, ": host "), ": host %u", &id) == 1) {
@@ -262,10 +356,26 @@ static bool service_runs(const struct service *service)
 		(!service->address || wire_answerer(service->address) == node->host));
 }
 
+/* A restore undoes commands, and one with an unknown outcome may take effect late. */
+static void service_repeat_commands(struct service *service, struct node *node)
+{
+	char text[TEXT_SIZE];
+
+	if (service->busy)
+		return;
+	service_text(service, text);
+	if (service->shared && strcmp(look(node, "paxosctl failover show %s", service->name)->out.text, text)) {
+		service_share(service, NULL, node);
+		run(NULL, node, "paxosctl failover stop %s", service->name);
+	}
+	if (strstr(look(node, "paxosctl -j failover list %s", service->name)->out.text, "\"mode\":\"stopped\""))
+		run(NULL, node, "paxosctl failover start %s", service->name);
+}
+
 static void services_check(void)
 {
 	struct patience patience = { 0 };
-	const struct service *service;
+	struct service *service;
 	struct node *node;
 
 	for_each_service(service)
@@ -273,8 +383,10 @@ static void services_check(void)
 			if (!patience_left(&patience))
 				fail("%s does not run again, or its client cannot reach it", service->name);
 			for_each_member(node)
-				if (!node->off)
+				if (!node->off) {
 					services_advise(node, look(node, "paxosctl status --check")->out.text);
+					service_repeat_commands(service, node);
+				}
 		}
 }
 
@@ -285,10 +397,11 @@ static const struct path paths[] = {
 	{ "a stop fails", " cannot be stopped" },
 	{ "a unit leaves processes behind", "has left processes behind" },
 	{ "a killed paxos-failover is cleaned up after", "has left the service running" },
-	{ "a service fails on a host", ": failure 1 of " },
+	{ "a service fails on a host", ": failure 1 on " },
+	{ "a host tries again after three failures", ": failure 3 on " },
+	{ "a service leaves a host whose condition fails", "must stop: the condition fails" },
 	{ "a service returns to its preferred host", "the preferred host is ready" },
 	{ "a paused host's units run beside their successors" },
-	{ "the administrator follows the advice to retry" },
 	{ 0 }
 };
 

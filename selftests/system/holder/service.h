@@ -9,6 +9,8 @@
 #define SERVICES_MAX	2
 #define APPS_MAX	2
 #define NAME_SIZE	80
+#define TEXT_SIZE	600
+#define SHARED_UNIT	"paxos-failover.service"
 
 /* What can be wrong with a service on one host. */
 enum ailment {
@@ -19,6 +21,7 @@ enum ailment {
 	CHECK_FAILS,
 	CHECK_HANGS,
 	KEEPS_CRASHING,
+	CONDITION_FAILS,
 	AILMENTS
 };
 
@@ -39,6 +42,8 @@ struct app {
  * @address: NULL: it has none, and at least one unit
  * @daemon: paxos-failover@NAME.service
  * @checked: it has a Check
+ * @condition: NULL, "Condition" or "Follow"
+ * @shared: its definition is in the store
  * @lease: and @kill_after, are in seconds
  * @longest: the most that its units may outlast a renewal, with any file so far
  * @defined: the members have its file
@@ -54,9 +59,9 @@ struct service {
 	struct app apps[APPS_MAX];
 	unsigned int n_apps, lease, kill_after;
 	char parts[200];
-	const char *address, *lines;
+	const char *address, *lines, *condition;
 	uint64_t longest;
-	bool checked, defined, busy, prefers;
+	bool checked, shared, defined, busy, prefers;
 	unsigned int ailments[HOSTS_MAX + 1][AILMENTS];
 	uint64_t troubled[HOSTS_MAX + 1];
 };
@@ -70,7 +75,11 @@ extern unsigned int n_services;
 /* service.c. It has two quick units and the default times. No host has its file yet. */
 struct service *service_new(const char *name);
 void service_write(struct service *service, struct node *node);
-/* Write the file, and enable the daemon. */
+/* paxosctl failover add, on @node. Returns the command, which has ended. */
+const struct process *service_share(struct service *service, struct step *step, struct node *node);
+/* The same, on any member, until the store has the definition. */
+void service_publish(struct service *service, struct step *step);
+/* Write the file, and enable the daemon; or let the host take part in shared services. */
 void service_install(struct service *service, struct node *node);
 unsigned int service_pick_units(struct step *step, const struct service *service);
 /* Are all of its units active there? */

@@ -94,6 +94,7 @@ static bool fault_ailment(struct step *step)
 		[CHECK_FAILS] = "fails its check",
 		[CHECK_HANGS] = "does not answer its check",
 		[KEEPS_CRASHING] = "keeps crashing",
+		[CONDITION_FAILS] = "fails its condition",
 	};
 	const enum ailment ailment = pick(step, AILMENTS);
 	const bool everywhere = !pick(step, 3), moves = pick(step, 3) && ailment <= SURVIVES_KILL;
@@ -179,13 +180,28 @@ static struct service *service_take(struct step *step)
 	return service;
 }
 
+static bool runbook_hold(struct step *step)
+{
+	struct service *service = service_take(step);
+
+	if (!service)
+		return false;
+	run(step, console_pick(step), "paxosctl failover %s %s", pick(step, 2) ? "stop" : "pause", service->name);
+	task_sleep(pick_duration(step));
+	run(step, console_pick(step), "paxosctl failover start %s", service->name);
+	service->busy = false;
+	return true;
+}
+
 static void daemon_restart(const struct service *service, struct node *node)
 {
-	if (!unit_is_enabled(node, service->daemon_name))
+	const char *enabled = service->shared ? SHARED_UNIT : service->daemon_name;
+
+	if (!unit_is_enabled(node, enabled) || (service->shared && !unit_is_active(node, service->daemon_name)))
 		return;
 	narrate("host%u# systemctl restart %s", NUMBER(node), service->daemon_name);
 	unit_stop(node, service->daemon_name);
-	if (unit_is_enabled(node, service->daemon_name))
+	if (unit_is_enabled(node, enabled))
 		unit_start(node, service->daemon_name);
 }
 
@@ -223,9 +239,13 @@ static bool runbook_change(struct step *step)
 	service->checked = pick(step, 2);
 	service->lease = 2 + pick(step, 6);
 	service->kill_after = 2 + pick(step, 6);
+	if (service->shared)
+		service_publish(service, step);
 	for_each_member(node) {
-		service_write(service, node);
-		service_hang_up(service, node);
+		if (!service->shared) {
+			service_write(service, node);
+			service_hang_up(service, node);
+		}
 		task_sleep(pick_time(step, 4 * SECOND));
 	}
 	if (run(step, console_pick(step), "paxosctl failover move %s", service->name)->status) {
@@ -244,16 +264,20 @@ static void service_retire(struct step *step, struct service *service)
 
 	service->defined = false;
 	for_each_member(node)
-		if (node != owner)
+		if (node != owner && !service->shared)
 			unit_disable(node, service->daemon_name);
-	if (owner)
+	if (owner && !service->shared)
 		unit_disable(owner, service->daemon_name);
 	for_each_member(node)
 		tree_remove(node->host, service->path);
-	while ((forget = run(step, console_pick(step), "paxosctl failover forget %s", service->name))->status &&
-	       !strstr(forget->err.text, "no service is called"))
+	while ((forget = run(step, console_pick(step), "paxosctl failover %s %s",
+			     service->shared ? "remove" : "forget", service->name))->status &&
+	       !strstr(forget->err.text, "no service is called")) {
 		if (!patience_left(&patience))
 			fail("%s cannot be forgotten: %s", service->name, last_line(forget));
+		if (strstr(forget->err.text, "retry --stopped") && !service_host(service))
+			run(step, console_pick(step), "paxosctl failover retry --stopped %s", service->name);
+	}
 }
 
 static bool runbook_retire(struct step *step)
@@ -269,6 +293,8 @@ static bool runbook_retire(struct step *step)
 	for_each_member(node)
 		if (node->installed)
 			service_install(service, node);
+	if (service->shared)
+		service_publish(service, step);
 	service->busy = false;
 	return true;
 }
@@ -281,6 +307,7 @@ const struct action service_actions[] = {
 	{ "runbook: move a service", OPERATION, 4, runbook_move_service },
 	{ "runbook: a service prefers a host", OPERATION, 2, runbook_prefer },
 	{ "runbook: drain a host's services", OPERATION, 3, runbook_drain },
+	{ "runbook: stop or pause a service", OPERATION, 2, runbook_hold },
 	{ "runbook: retry a service", OPERATION, 1, runbook_retry },
 	{ "runbook: restart paxos-failover", OPERATION, 2, runbook_restart_daemon },
 	{ "runbook: change a service", OPERATION, 2, runbook_change },

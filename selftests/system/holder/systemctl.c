@@ -42,6 +42,18 @@ static int request(struct unit *unit, bool start, bool block)
 	return 1;
 }
 
+/* systemd lets a start finish first. */
+static int try_reload(struct unit *unit)
+{
+	while (unit->state == UNIT_ACTIVATING && unit_main(unit->node, unit->file->name)) {
+		units_watch(unit->node);
+		process_block(FOREVER);
+	}
+	if (unit->state == UNIT_ACTIVE)
+		process_signal(unit->main, SIGHUP);
+	return 0;
+}
+
 static int act(struct unit *unit, char **argv)
 {
 	const char *verb = argv[1];
@@ -52,6 +64,8 @@ static int act(struct unit *unit, char **argv)
 		return NOT_LOADED;
 	if (!strcmp(verb, "start") || !strcmp(verb, "stop"))
 		return request(unit, !strcmp(verb, "start"), !has_option(argv, "--no-block"));
+	if (!strcmp(verb, "try-reload-or-restart"))
+		return try_reload(unit);
 	if (!strcmp(verb, "kill"))
 		return !unit_signal(unit, has_option(argv, "--signal=KILL") ? SIGKILL : SIGTERM);
 	if (strcmp(verb, "reset-failed"))

@@ -18,7 +18,7 @@ void machine_open(const char *directory)
 	images_load(directory, "kernel", HOSTS_MAX + 2);
 	images_load(directory, "paxosd", 2 * HOSTS_MAX);
 	images_load(directory, "paxosctl", 10);
-	images_load(directory, "paxos-failover", 3 * HOSTS_MAX);
+	images_load(directory, "paxos-failover", 4 * HOSTS_MAX + 2);
 	images_load(directory, "paxos-dlm", HOSTS_MAX + 2);
 	images_load(directory, "client", 3 * HOSTS_MAX + 4);
 }

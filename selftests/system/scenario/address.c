@@ -89,7 +89,7 @@ SCENARIO(a_long_pause_is_no_failure_of_the_owner)
 		hosts[answers(1) ? 1 : 2].paused_until = world_now + 20 * SECOND;
 		task_sleep(25 * SECOND);
 	}
-	CHECK(!logged(1, "failure 1 of") && !logged(2, "failure 1 of"));
+	CHECK(!logged(1, "failure 1 on") && !logged(2, "failure 1 on"));
 }
 
 /* After it has started over, the owner waits for the end of its own former lease. */
@@ -111,7 +111,7 @@ static void wait_for_the_lock(unsigned int units)
 	task_sleep(20 * SECOND);
 	apps_ail(web, NODE(1), CHECK_FAILS, -1);
 	UNTIL(answers(1) || answers(2));
-	CHECK(logged(1, "waiting for " ADDRESS) && !logged(1, "failure 1 of"));
+	CHECK(logged(1, "waiting for " ADDRESS) && !logged(1, "failure 1 on"));
 }
 
 SCENARIO(a_long_wait_for_the_lock_is_no_failure_of_the_owner)
@@ -173,7 +173,7 @@ SCENARIO(the_wait_leaves_the_units_their_time_to_start)
 	for (unsigned int host = 1; host <= 3; host++)
 		hosts[host].disk->frozen_until = world_now + 14 * SECOND;
 	UNTIL(service_runs_on(web, NODE(2)));
-	CHECK(!logged(2, "failure 1 of"));
+	CHECK(!logged(2, "failure 1 on"));
 }
 
 SCENARIO(a_wait_that_outlasts_a_start_is_no_failure)
@@ -190,7 +190,7 @@ SCENARIO(a_wait_that_outlasts_a_start_is_no_failure)
 	task_sleep(330 * SECOND);
 	UNTIL(answers(2) || answers(3));
 	CHECK(logged(2, "must stop: waiting for") + logged(3, "must stop: waiting for"));
-	CHECK(!logged(2, "failure 1 of") && !logged(3, "failure 1 of"));
+	CHECK(!logged(2, "failure 1 on") && !logged(3, "failure 1 on"));
 }
 
 SCENARIO(the_old_cluster_keeps_it_until_a_restore_is_confirmed)

@@ -1,66 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Where paxos-failover runs a service, and when. The judge of copies watches over each of these. */
 
-#include <fnmatch.h>
 #include <stdlib.h>
-#include "holder/service.h"
-#include "scenario.h"
-
-static struct service *app;
-
-#define FAILOVER(words) ON(3, "paxosctl failover " words)
-#define RUNS(host) service_runs_on(app, NODE(host))
-#define DAEMON(host) unit_main(NODE(host), app->daemon_name)
-#define AIL(host, ailment) apps_ail(app, NODE(host), ailment, 1)
-#define HEAL(host, ailment) apps_ail(app, NODE(host), ailment, -1)
-/* Like UNTIL(), but within so many seconds. */
-#define WITHIN(seconds, condition) do {				\
-	const uint64_t limit = world_now + (seconds) * SECOND;	\
-								\
-	UNTIL(condition);					\
-	CHECK(world_now < limit);				\
-} while (0)
-
-/* Does the row of @host continue with the glob @pattern, after its name? */
-static bool listed(unsigned int host, const char *pattern)
-{
-	char *rows = strdupa(look(NODE(3), "paxosctl failover list app")->out.text), whole[200];
-
-	snprintf(whole, sizeof(whole), "app +( )%u +( )host%u+( )%s*", host, host, pattern);
-	while (rows)
-		if (!fnmatch(whole, strsep(&rows, "\n"), FNM_EXTMATCH))
-			return true;
-	return false;
-}
-
-static bool warns(const char *pattern)
-{
-	char whole[200];
-
-	snprintf(whole, sizeof(whole), "*%s*", pattern);
-	return !fnmatch(whole, look(NODE(3), "paxosctl status --check")->out.text, 0);
-}
-
-static void settles_on(unsigned int host)
-{
-	UNTIL(RUNS(host) && listed(host, "running") && listed(3 - host, "standby"));
-}
-
-static void define(void)
-{
-	found(3, "");
-	lead(3);
-	app = service_new("app");
-}
-
-/* Host 1 runs it, and host 2 stands by. Host 3 is the administrator's. */
-static void start(void)
-{
-	service_install(app, NODE(1));
-	UNTIL(RUNS(1));
-	service_install(app, NODE(2));
-	settles_on(1);
-}
+#include "holder/wire.h"
+#include "service.h"
 
 static struct process *move_start(void)
 {
@@ -139,23 +82,95 @@ SCENARIO(a_unit_that_keeps_restarting_moves_once_a_standby_is_fit)
 	WITHIN(8, RUNS(2));
 }
 
-SCENARIO(a_service_that_fails_everywhere_stops_circling)
+SCENARIO(a_service_that_fails_everywhere_slows_down_but_returns)
 {
 	define();
 	start();
 	AIL(1, START_FAILS);
 	AIL(2, START_FAILS);
 	process_signal(unit_main(NODE(1), app->apps[1].name), SIGKILL);
-	UNTIL(listed(1, "barred+( )3") && listed(2, "barred+( )3"));
+	task_sleep(300 * SECOND);
+	/* After 10, 20 and 40 s, and then each minute. */
+	CHECK(listed(1, "unfit+( )7") && listed(2, "unfit+( )7"));
+	CHECK(warns("app is not running on any host: *app-1.service did not start"));
+	node_reboot(NODE(1));
+	task_sleep(30 * SECOND);
+	CHECK(listed(1, "unfit+( )7"));
 	HEAL(1, START_FAILS);
 	HEAL(2, START_FAILS);
-	node_reboot(NODE(1));
-	WITHIN(10, warns("app is not running on any host: *app-1.service did not start*retry app"));
-	task_sleep(15 * SECOND);
-	CHECK(!service_host(app));
-	FAILOVER("retry app");
+	WITHIN(62, RUNS(1) || RUNS(2));
 	check_fine();
-	CHECK(service_host(app));
+}
+
+SCENARIO(a_command_does_not_follow_slow_failures_for_ever)
+{
+	define();
+	start();
+	FAILOVER("stop app");
+	app->apps[0].start_takes = 70 * SECOND;
+	app->lines = "StartTimeout = 5m\n";
+	for (unsigned int host = 1; host <= 2; host++) {
+		AIL(host, START_FAILS);
+		service_write(app, NODE(host));
+		service_hang_up(app, NODE(host));
+	}
+	CHECK(process_wait(command_start(NODE(3), "paxosctl failover start app"), 300 * SECOND));
+}
+
+SCENARIO(retry_ends_the_pause_after_a_failure)
+{
+	define();
+	start();
+	app->troubled[1] = world_now;
+	process_signal(unit_main(NODE(1), app->apps[1].name), SIGKILL);
+	UNTIL(listed(1, "unfit+( )1"));
+	FAILOVER("retry app");
+	WITHIN(3, listed(1, "standby+( )0"));
+}
+
+SCENARIO(a_move_or_a_drain_that_fails_goes_back)
+{
+	define();
+	app->checked = true;
+	start();
+	service_install(app, NODE(3));
+	AIL(2, CHECK_FAILS);
+	AIL(3, CHECK_FAILS);
+	REFUSED(1, "It is back on host 1", 3, "paxosctl failover move app");
+	CHECK(listed(1, "running+( )0+( )-"));
+	REFUSED(1, "host 1 is not drained", 3, "paxosctl failover drain 1");
+	task_sleep(30 * SECOND);
+	CHECK(listed(1, "running+( )0+( )-"));
+}
+
+SCENARIO(a_killed_daemon_is_taken_over_without_its_lease_running_out)
+{
+	uint64_t killed;
+
+	define();
+	app->address = "10.77.200.1";
+	start();
+	killed = world_now;
+	process_signal(DAEMON(1), SIGKILL);
+	UNTIL(RUNS(2) && wire_sender(app->address) == &hosts[2]);
+	CHECK(world_now - killed < SECOND / 2);
+}
+
+/* Its former report must not outlast that, or the others wait for a host that is gone. */
+SCENARIO(a_standby_gets_another_id_within_its_lease)
+{
+	define();
+	app->lease = 60;
+	start();
+	service_stop(NODE(2));
+	ON(2, "paxosctl group del 1");
+	ON(1, "paxosctl member remove 2");
+	node_wipe(NODE(2));
+	node_set_up_new(&calm, NODE(2));
+	node_await_vote(NODE(2));
+	task_sleep(3 * SECOND);
+	unit_disable(NODE(1), app->daemon_name);
+	WITHIN(5, RUNS(2));
 }
 
 SCENARIO(a_start_that_hangs_moves_but_the_last_host_waits)
@@ -337,7 +352,7 @@ SCENARIO(an_owner_records_a_failure_however_slow_the_disks_are)
 		node->host->disk->steady = true;
 	}
 	AIL(1, CHECK_FAILS);
-	UNTIL(logged(1, "failure 1 of"));
+	UNTIL(logged(1, "failure 1 on"));
 	UNTIL(!look(NODE(3), "paxosctl kv get -s dlm/failover/app/failed/1")->status);
 }
 
