@@ -9,6 +9,7 @@
 #include <string.h>
 #include "base/metrics.h"
 #include "base/say.h"
+#include "control/failover.h"
 #include "control/metrics.h"
 #include "control/usage.h"
 #include "runtime/progress.h"
@@ -57,6 +58,7 @@ static bool fill(FILE *out, void *context)
 				     config->group);
 	struct nlmsghdr *stats = ask(&reporter->netlink, PAXOS_CMD_STATS_GET,
 				     config->group);
+	struct service_figures *services = failover_figures();
 	struct control_encryption encryption;
 	struct control_progress progress;
 	struct metrics_sources sources = {
@@ -66,6 +68,7 @@ static bool fill(FILE *out, void *context)
 		.round_trips = round_trips,
 		.progress = &progress,
 		.usage = usage_shares.known ? &usage_shares : NULL,
+		.services = services,
 		.snapshot_size = atomic_load(&replica.snapshots.size),
 	};
 
@@ -83,6 +86,7 @@ static bool fill(FILE *out, void *context)
 	metrics_print(out, &sources);
 	free(group);
 	free(stats);
+	free(services);
 	return true;
 }
 

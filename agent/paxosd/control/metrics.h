@@ -12,6 +12,7 @@
 #include "member/netlink.h"
 #include "storage/counters.h"
 
+struct service_figures;
 struct usage_shares;
 
 /* Upper bounds in us for the histogram of writes to the disk. */
@@ -31,6 +32,7 @@ void metrics_batch(struct metrics_disk *disk, uint64_t ns, uint64_t bytes);
  * @disk: NULL with durability in memory
  * @progress: of long work
  * @usage: of the limits of users and gateways
+ * @services: see failover_figures()
  * @snapshot_size: see &snapshots.size
  */
 struct metrics_sources {
@@ -44,6 +46,7 @@ struct metrics_sources {
 	const struct metrics_disk *disk;
 	const struct control_progress *progress;
 	const struct usage_shares *usage;
+	const struct service_figures *services;
 	uint64_t snapshot_size;
 };
 

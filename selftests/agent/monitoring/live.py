@@ -105,6 +105,19 @@ def prometheus_scrapes_the_cluster():
     await_data(["sum(up) == 6"])
 
 
+def services_and_volumes_are_reported():
+    keys = {"web/known/0": "", "web/owner/0": "1", "web/last/0": "1 7",
+            "web/host/1": "running settled=0 digest=1 name=one trouble=",
+            "web/host/2": "standby settled=1 digest=1 name=two trouble=",
+            "volume:data/known/0": ""}
+    hosts.on(1, "\n".join(f"paxosctl kv put --reserved dlm/failover/{key} '{value}'"
+                          for key, value in keys.items()))
+    await_data(['paxos_service_state{service="web",state="running"} == 1',
+                'paxos_service_state{service="volume:data",state="down"} == 1',
+                "paxos_service_owner == 1", "paxos_service_moves_total == 7",
+                'paxos_service_fit_standbys{service="web"} == 1', "paxos_service_paused == 0"])
+
+
 def every_panel_has_data():
     chosen = {"__rate_interval": "1m"}
 
@@ -120,6 +133,7 @@ def every_panel_has_data():
     panels = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
     assert all(panel["targets"] for panel in panels)
     await_data([expand(target["expr"]) for panel in panels for target in panel["targets"]])
+    hosts.on(1, "paxosctl failover forget volume:data")
 
 
 def every_rule_works():
@@ -157,7 +171,8 @@ def the_kernel_has_not_complained():
 loopback.isolate()
 with tap.run():
     hosts.boot(sys.argv[1], "one", PORTS, " ".join(sys.argv[3:]))
-    for test in (prometheus_scrapes_the_cluster, every_panel_has_data, every_rule_works,
+    for test in (prometheus_scrapes_the_cluster, services_and_volumes_are_reported,
+                 every_panel_has_data, every_rule_works,
                  the_metrics_of_etcds_mixin_have_the_gateways_labels,
                  no_recorded_metric_has_the_labels_of_paxosd,
                  the_cluster_is_healthy_and_no_alert_is_pending, the_kernel_has_not_complained):

@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 #include <linux/genetlink.h>
+#include "control/failover.h"
 #include "control/metrics.h"
 #include "control/usage.h"
 #include "runtime/warnings.h"
@@ -78,6 +79,7 @@ int main(int argc, char **argv)
 		.members = { { .id = 1, .able = true, .disk = 2500 }, { .id = 7, .loss = 15 } },
 	};
 	static struct metrics_times round_trips[PAXOS_NL_MEMBERS_MAX];
+	static const struct service_figures services[] = { { .name = "web" }, { .name = "" } };
 	static struct usage_shares usage;
 	static struct metrics_disk disk;
 	const struct metrics_sources sources = {
@@ -91,6 +93,7 @@ int main(int argc, char **argv)
 		.disk = &disk,
 		.progress = &progress,
 		.usage = &usage,
+		.services = services,
 	};
 
 	(void)argc;
