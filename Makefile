@@ -158,6 +158,7 @@ help:
 ##                   bench-latency: from every host, with delay, loss and short queues;
 ##                   bench-load: cost and fairness with many clients;
 ##                   bench-native: writes at the speed of this machine, without a guest;
+##                   bench-keepalived: a floating address against keepalived;
 ##                   bench-queue: a queue against beanstalkd;
 ##                   bench-volume: dm-paxos against dm-linear;
 ##                   bench-store: the store at a million keys
@@ -283,6 +284,9 @@ bench-store:
 	@scripts/bench-store
 bench-volume:
 	@scripts/vm --icount -- selftests/bench/volume/guest.sh
+bench-keepalived:
+	@scripts/deps vm bench
+	@scripts/vm --virtual 0 --no-memcg --with /usr/sbin/keepalived -- selftests/bench/keepalived.sh
 bench-queue:
 	@scripts/deps vm bench
 	@scripts/vm --icount --mem 1536 --with /usr/bin/beanstalkd -- \
@@ -376,5 +380,5 @@ clean:
 	dist dkms-install dkms-uninstall \
 	list-unit check check-release check-lives check-extra check-chaos $(CHECKS) \
 	coverage demo demo-gfs2 demo-patroni \
-	bench bench-failover bench-dlm bench-etcd bench-zookeeper bench-consul bench-store \
+	bench bench-failover bench-keepalived bench-dlm bench-etcd bench-zookeeper bench-consul bench-store \
 	bench-latency bench-load bench-native bench-queue bench-volume clean
