@@ -278,6 +278,19 @@ unsigned int address_interfaces(const union address *address, int *indices, unsi
 	return n;
 }
 
+/*
+ * With ip_nonlocal_bind, @fd can be bound to any address. IPv4 still refuses to connect from
+ * a foreign one, and accepts those that have only a local route, such as 127.0.0.2.
+ */
+static bool is_really_bound(int fd, const union address *address)
+{
+	int interface;
+
+	return (address->any.sa_family == AF_INET &&
+		!connect(fd, &address->any, address_size(address))) ||
+	       address_interfaces(address, &interface, 1);
+}
+
 bool address_here(const union address *address)
 {
 	const int fd = socket(address->any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC,
@@ -292,6 +305,7 @@ bool address_here(const union address *address)
 	if (fd >= 0 && !here && address_interfaces(address, &interface, 1))
 		here = !setsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &interface,
 				   sizeof(interface)) && !bind(fd, &any.any, address_size(&any));
+	here = here && is_really_bound(fd, address);
 	if (fd >= 0)
 		close(fd);
 	return here;
