@@ -30,7 +30,7 @@ struct address {
 	bool announced;		/* since it was acquired */
 	bool owed;		/* @lock may still be in the store */
 	bool stopping;
-	atomic_t added;		/* to an interface: announce it again */
+	atomic_t added;		/* to an interface, or its link has changed: announce it */
 	atomic_t changed;	/* since the last query */
 	int error;
 	u32 group;

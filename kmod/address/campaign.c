@@ -8,6 +8,7 @@
 
 #define ANNOUNCEMENTS	5
 #define ANNOUNCE_GAP	(HZ / 4)	/* doubles each time */
+#define REFRESH_GAP	(10 * HZ)	/* DEFEND_INTERVAL of RFC 5227 */
 #define INERT_GAP	HZ
 #define RETRY_GAP	(HZ / 5)
 #define RELEASE_GAP	(HZ / 10)
@@ -86,6 +87,7 @@ static void campaign_release(struct address *address)
 
 static void campaign_hold(struct address *address, struct paxos_kv *kv)
 {
+	unsigned long refresh = jiffies;
 	unsigned int sent = 0;
 	long gap;
 
@@ -97,9 +99,10 @@ static void campaign_hold(struct address *address, struct paxos_kv *kv)
 		if (atomic_xchg(&address->added, 0))
 			sent = 0;
 		gap = sent < ANNOUNCEMENTS - 1 ? ANNOUNCE_GAP << sent : INERT_GAP;
-		if (sent < ANNOUNCEMENTS) {
+		if (sent < ANNOUNCEMENTS || time_after(jiffies, refresh)) {
 			campaign_announce(address);
-			sent++;
+			sent += sent < ANNOUNCEMENTS;
+			refresh = jiffies + REFRESH_GAP;
 		}
 		wait_event_idle_timeout(address->wait,
 					campaign_over(address) || atomic_read(&address->added),

@@ -141,6 +141,12 @@ void paxos_address_unclaim(struct address *address)
 	address_review(address);
 }
 
+static void address_announce_again(struct address *address)
+{
+	atomic_set(&address->added, 1);
+	wake_up(&address->wait);
+}
+
 static int table_event(struct net_device *dev, unsigned long event, const void *ip, bool ipv6)
 {
 	struct address *address;
@@ -149,8 +155,7 @@ static int table_event(struct net_device *dev, unsigned long event, const void *
 	address = address_find(paxos_address_table(dev_net(dev), ipv6), ip, ipv6);
 	if (address && event == NETDEV_UP) {
 		WRITE_ONCE(address->local, true);
-		atomic_set(&address->added, 1);
-		wake_up(&address->wait);
+		address_announce_again(address);
 	}
 	if (address)
 		schedule_work(&address->table->sweep);
@@ -170,6 +175,28 @@ static int table_event6(struct notifier_block *block, unsigned long event, void 
 	struct inet6_ifaddr *ifa = subject;
 
 	return table_event(ifa->idev->dev, event, &ifa->addr, true);
+}
+
+/* NETDEV_NOTIFY_PEERS: a bond has changed its port, or a virtual machine has migrated. */
+static int tables_link_event(struct notifier_block *block, unsigned long event, void *subject)
+{
+	struct net_device *dev = netdev_notifier_info_to_dev(subject);
+	struct address *address;
+	int ipv6;
+
+	if (event != NETDEV_UP && event != NETDEV_CHANGE && event != NETDEV_CHANGEADDR &&
+	    event != NETDEV_NOTIFY_PEERS)
+		return NOTIFY_DONE;
+	rcu_read_lock();
+	for (ipv6 = 0; ipv6 < 2; ipv6++) {
+		struct address_table *table = paxos_address_table(dev_net(dev), ipv6);
+
+		list_for_each_entry_rcu(address, &table->addresses, node)
+			if (READ_ONCE(address->acquired) && paxos_address_device(address) == dev)
+				address_announce_again(address);
+	}
+	rcu_read_unlock();
+	return NOTIFY_DONE;
 }
 
 static int __net_init tables_net_init(struct net *net)
@@ -209,6 +236,7 @@ static void __net_exit tables_net_exit(struct net *net)
 
 static struct notifier_block notifier4 = { .notifier_call = table_event4 };
 static struct notifier_block notifier6 = { .notifier_call = table_event6 };
+static struct notifier_block link_notifier = { .notifier_call = tables_link_event };
 static struct pernet_operations tables_ops = {
 	.init = tables_net_init,
 	.exit = tables_net_exit,
@@ -218,6 +246,7 @@ static struct pernet_operations tables_ops = {
 
 static void tables_unregister(void)
 {
+	unregister_netdevice_notifier(&link_notifier);
 	unregister_inet6addr_notifier(&notifier6);
 	unregister_inetaddr_notifier(&notifier4);
 	unregister_pernet_subsys(&tables_ops);
@@ -229,6 +258,11 @@ static int __init paxos_address_init(void)
 
 	if (err)
 		return err;
+	err = register_netdevice_notifier(&link_notifier);
+	if (err) {
+		unregister_pernet_subsys(&tables_ops);
+		return err;
+	}
 	register_inetaddr_notifier(&notifier4);
 	register_inet6addr_notifier(&notifier6);
 	err = misc_register(&paxos_address_misc);

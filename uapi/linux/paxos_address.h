@@ -13,6 +13,10 @@
  * ends the filter. So does unloading the module, or, for the oldest of 64 or more
  * such addresses of a family, claiming a new one.
  *
+ * The module announces a held address: at once, about every 10 s, and after its
+ * interface has changed its link or MAC. It does not check whether another
+ * machine has it. A link-local address has one lock and one filter for all links.
+ *
  * A descriptor belongs to the network namespace in which it was opened. That
  * needs CAP_NET_ADMIN in the user namespace that owns it.
  */

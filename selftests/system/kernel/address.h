@@ -79,7 +79,7 @@ struct nf_conn {
 #define nf_inet_addr_cmp		ipv6_addr_equal
 
 /* interface.c */
-enum { NETDEV_UP = 1, NETDEV_DOWN };
+enum { NETDEV_UP = 1, NETDEV_DOWN, NETDEV_CHANGE, NETDEV_CHANGEADDR, NETDEV_NOTIFY_PEERS };
 
 extern struct mutex rtnl_mutex;
 
@@ -94,6 +94,11 @@ void address_snprintf(char *text, size_t size, const char *format, ...);
 #define ASSERT_RTNL()				lockdep_assert_held(&rtnl_mutex)
 #define unregister_inetaddr_notifier(block)	((void)(block))
 #define snprintf				address_snprintf
+
+/* The link and the MAC never change. */
+#define register_netdevice_notifier(block)	((void)(block), 0)
+#define unregister_netdevice_notifier(block)	((void)(block))
+#define netdev_notifier_info_to_dev(subject)	(subject)
 
 /* IPv6 is configured out, but the module still names these. */
 #define NDISC_NEIGHBOUR_ADVERTISEMENT		136
