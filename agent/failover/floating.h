@@ -29,7 +29,7 @@ struct floating_spec {
 
 struct floating;
 
-/* Parse "ADDRESS/PREFIX [INTERFACE]", without looking at the host. */
+/* Parse "ADDRESS/PREFIX [[dev] INTERFACE]", without looking at the host. */
 int floating_parse(const char *text, struct floating_spec *spec, char why[FLOATING_TEXT]);
 /* Could this host serve the address? Runs modprobe if the module is not loaded. */
 int floating_check(const struct floating_spec *spec, char why[FLOATING_TEXT]);

@@ -38,12 +38,15 @@ static const char *unfit_ipv6(const struct floating_spec *spec)
 		return "a loopback";
 	if (!ip.s6_addr[0])
 		return "a reserved";
-	if (IN6_IS_ADDR_LINKLOCAL(&ip))
-		return "a link-local";
 	/* All routers of the subnet answer for this one. */
 	while (bit < 128 && !(ip.s6_addr[bit / 8] & 0x80 >> bit % 8))
 		bit++;
 	return spec->prefix < 127 && bit == 128 ? "a network" : NULL;
+}
+
+static bool is_link_local(const struct floating_spec *spec)
+{
+	return spec->family == AF_INET6 && spec->address[0] == 0xfe && spec->address[1] >> 6 == 2;
 }
 
 static bool interface_fits(const char *name)
@@ -56,22 +59,26 @@ static bool interface_fits(const char *name)
 
 int floating_parse(const char *text, struct floating_spec *spec, char why[FLOATING_TEXT])
 {
-	char address[64] = "", interface[64] = "", more, *prefix;
-	const int words = sscanf(text, "%63s %63s %c", address, interface, &more);
-	const char *unfit;
+	char address[64] = "", second[64] = "", third[64] = "", more, *prefix;
+	const int words = sscanf(text, "%63s %63s %63s %c", address, second, third, &more);
+	const bool dev = words == 3 && !strcmp(second, "dev");
+	const char *interface = dev ? third : second, *unfit;
 
 	memset(spec, 0, sizeof(*spec));
 	prefix = strchr(address, '/');
-	if (words > 2 || !prefix)
-		return FLOATING_FAIL(why, "'%.100s' is not ADDRESS/PREFIX [INTERFACE], such as 192.0.2.7/24 eth0",
+	if (!dev && (words > 2 || !prefix))
+		return FLOATING_FAIL(why, "'%.100s' is not ADDRESS/PREFIX [dev INTERFACE], such as 192.0.2.7/24 dev eth0",
 				     text);
-	*prefix++ = '\0';
+	if (prefix)
+		*prefix++ = '\0';
 	spec->family = strchr(address, ':') ? AF_INET6 : AF_INET;
 	if (inet_pton(spec->family, address, spec->address) != 1)
 		return FLOATING_FAIL(why, "'%s' is not an IP address, such as 192.0.2.7 or 2001:db8::7",
 				     address);
 	inet_ntop(spec->family, spec->address, spec->text, sizeof(spec->text));
-	if (strlen(prefix) <= 3 && !prefix[strspn(prefix, "0123456789")])
+	if (!prefix)
+		spec->prefix = floating_bits(spec);
+	else if (strlen(prefix) <= 3 && !prefix[strspn(prefix, "0123456789")])
 		spec->prefix = atoi(prefix);
 	if (!spec->prefix || spec->prefix > floating_bits(spec))
 		return FLOATING_FAIL(why, "the prefix must be a number from 1 to %u, not '%s'",
@@ -86,6 +93,9 @@ int floating_parse(const char *text, struct floating_spec *spec, char why[FLOATI
 	if (!*interface && spec->prefix == floating_bits(spec))
 		return FLOATING_FAIL(why, "%s/%u has no subnet: give the network's prefix, or name an interface",
 				     spec->text, spec->prefix);
+	if (!*interface && is_link_local(spec))
+		return FLOATING_FAIL(why, "%s is link-local: name its interface, as in %s/%u dev eth0",
+				     spec->text, spec->text, spec->prefix);
 	strcpy(spec->interface, interface);
 	return 0;
 }

@@ -20,6 +20,11 @@ static void an_address_gets_its_canonical_form(void **state)
 		{ "10.0.0.0/32 fifteen-letters", { AF_INET, { 10 }, 32, "fifteen-letters", "10.0.0.0" } },
 		{ "FD00:0:0::00A/64", { AF_INET6, { 0xfd, [15] = 10 }, 64, "", "fd00::a" } },
 		{ "fd00::/128 lo", { AF_INET6, { 0xfd }, 128, "lo", "fd00::" } },
+		{ "10.0.0.7/24 dev eth0", { AF_INET, { 10, 0, 0, 7 }, 24, "eth0", "10.0.0.7" } },
+		{ "10.0.0.7 dev eth0", { AF_INET, { 10, 0, 0, 7 }, 32, "eth0", "10.0.0.7" } },
+		{ "10.0.0.7/24 dev", { AF_INET, { 10, 0, 0, 7 }, 24, "dev", "10.0.0.7" } },
+		{ "FE80::1/64 eth0", { AF_INET6, { 0xfe, 0x80, [15] = 1 }, 64, "eth0", "fe80::1" } },
+		{ "fe80::1 dev eth0", { AF_INET6, { 0xfe, 0x80, [15] = 1 }, 128, "eth0", "fe80::1" } },
 	};
 	struct floating_spec spec;
 	char why[FLOATING_TEXT];
@@ -36,7 +41,9 @@ static void a_refusal_says_what_is_wrong(void **state)
 	static const char *const cases[][2] = {
 		{ "", "ADDRESS/PREFIX" },
 		{ "10.0.0.7", "'10.0.0.7' is not ADDRESS/PREFIX" },
-		{ "10.0.0.7/24 dev eth0", "ADDRESS/PREFIX" },
+		{ "10.0.0.7/24 via eth0", "ADDRESS/PREFIX" },
+		{ "10.0.0.7/24 dev eth0 label eth0:1", "ADDRESS/PREFIX" },
+		{ "10.0.0.7/24 dev eth0:1", "'eth0:1' is not an interface" },
 		{ "10.7/24", "'10.7' is not an IP address" },
 		{ "fd00::7%eth0/64", "not an IP address" },
 		{ "10.0.0.7/", "from 1 to 32, not ''" },
@@ -54,7 +61,9 @@ static void a_refusal_says_what_is_wrong(void **state)
 		{ "127.0.0.2/8", "loopback" },
 		{ "::1/128 lo", "loopback" },
 		{ "169.254.0.7/16", "link-local" },
-		{ "fe80::7/64", "link-local" },
+		{ "fe80::7/64", "link-local: name its interface" },
+		{ "febf::7/64", "link-local: name its interface" },
+		{ "fe80::/64 dev eth0", "a network" },
 		{ "0.0.0.0/32 lo", "reserved" },
 		{ "255.255.255.255/32 lo", "reserved" },
 		{ "::ffff:10.0.0.7/120", "reserved" },
