@@ -105,8 +105,7 @@ int floating_link_survey(const struct floating_spec *spec, struct floating_links
 	return 0;
 }
 
-/* The index of the interface on which the address belongs, or -1. */
-static int link_choose(const struct floating_links *links, char why[FLOATING_TEXT])
+int floating_link_choose(const struct floating_links *links, char why[FLOATING_TEXT])
 {
 	const struct floating_spec *spec = links->spec;
 	char name[IFNAMSIZ];
@@ -143,7 +142,7 @@ static bool link_has_ipv6(const char *name)
 
 int floating_link_check(const struct floating_links *links, char why[FLOATING_TEXT])
 {
-	const int index = link_choose(links, why);
+	const int index = floating_link_choose(links, why);
 	const char *fault = NULL;
 	struct ifreq link = {};
 	int fd;
@@ -219,7 +218,8 @@ static int route_change(const struct floating_spec *spec, int index, bool add)
 int floating_link_add(const struct floating_spec *spec, char why[FLOATING_TEXT])
 {
 	struct floating_links links;
-	const int index = floating_link_survey(spec, &links, why) ?: link_choose(&links, why);
+	const int index = floating_link_survey(spec, &links, why) ?:
+			  floating_link_choose(&links, why);
 	int error = 0;
 
 	if (index < 0)

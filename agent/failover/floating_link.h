@@ -34,6 +34,8 @@ static inline unsigned int floating_bits(const struct floating_spec *spec)
 
 int floating_link_survey(const struct floating_spec *spec, struct floating_links *links,
 			 char why[FLOATING_TEXT]);
+/* The index of the interface on which the address belongs, or -1. */
+int floating_link_choose(const struct floating_links *links, char why[FLOATING_TEXT]);
 int floating_link_check(const struct floating_links *links, char why[FLOATING_TEXT]);
 /* Both are idempotent. The caller has claimed the address. */
 int floating_link_add(const struct floating_spec *spec, char why[FLOATING_TEXT]);

@@ -4,6 +4,7 @@
 
 /* A volume, address, unit, check or condition of the service. */
 
+#include "floating_probe.h"
 #include "job.h"
 #include "resource/placement.h"
 #include "settings.h"
@@ -32,6 +33,7 @@ enum verdict {
  * @claim: a standby's exclusive descriptor of the disk, or -1
  * @unclosed: the last attempt to close the volume failed
  * @unqueued: a disk that was told not to queue I/O, or 0
+ * @warns: the last look was good, but @why has something to report that no move would repair
  * @logged: the output of a check that keeps failing, as last logged
  */
 struct part {
@@ -46,6 +48,8 @@ struct part {
 	bool unclosed;
 	dev_t unqueued;
 	struct floating *floating;
+	struct floating_probe probe;
+	bool warns;
 	unsigned int restarts;
 	char logged[JOB_REASON];
 };
@@ -71,7 +75,7 @@ extern const struct part_ops volume_ops, address_ops, unit_ops, check_ops, condi
 __attribute__((format(printf, 3, 4)))
 enum verdict part_verdict(struct part *part, enum verdict verdict, const char *format, ...);
 
-/* parts.c: all parts, in order. *@why is "" if the verdict is good. */
+/* parts.c: all parts, in order. *@why is "" if the verdict is good, unless a part warns. */
 void parts_define(const struct settings *settings, bool started);
 /* After VERDICT_UNCHECKED, call it again to go on. */
 enum verdict parts_start(uint32_t timeout, bool (*cancelled)(void), const char **why);

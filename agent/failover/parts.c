@@ -44,6 +44,7 @@ void parts_define(const struct settings *settings, bool started)
 		if (part->claim >= 0)
 			close(part->claim);
 		floating_close(part->floating);
+		floating_probe_rest(&part->probe, 0);
 		if (part->lock >= 0)
 			close(part->lock);
 	}
@@ -113,7 +114,7 @@ enum verdict parts_look(uint32_t timeout, bool (*cancelled)(void), const char **
 			n_here++;
 		else if (verdict == VERDICT_HERE && n_here < n_volumes)
 			verdict = VERDICT_TROUBLE;
-		if (verdict > worst) {
+		if (verdict > worst || (!worst && part->warns)) {
 			worst = verdict;
 			*why = part->why;
 		}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * usage: floater check|remove SPEC
+ * usage: floater check|probe|remove SPEC
  *        floater hold SPEC LEASE_MS
  *
  * Drives agent/failover/floating.h. hold prints "held", or why not, whenever that changes,
@@ -13,7 +13,19 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/signalfd.h>
-#include "failover/floating.h"
+#include "failover/floating_probe.h"
+
+static int probe(const struct floating_spec *spec, char why[FLOATING_TEXT])
+{
+	struct floating_probe probe = {};
+
+	while (probe.use == FLOATING_UNKNOWN && !*probe.why) {
+		poll(NULL, 0, probe.due);
+		floating_probe_step(&probe, spec, 0);
+	}
+	strcpy(why, probe.why);
+	return probe.use == FLOATING_FREE ? 0 : -1;
+}
 
 static int hold(const struct floating_spec *spec, uint32_t lease_ms, char why[FLOATING_TEXT])
 {
@@ -44,7 +56,7 @@ static int hold(const struct floating_spec *spec, uint32_t lease_ms, char why[FL
 
 int main(int argc, char **argv)
 {
-	char why[FLOATING_TEXT] = "usage: floater check|remove|hold SPEC [LEASE_MS]";
+	char why[FLOATING_TEXT] = "usage: floater check|probe|remove|hold SPEC [LEASE_MS]";
 	struct floating_spec spec;
 	int result = -1;
 
@@ -53,6 +65,8 @@ int main(int argc, char **argv)
 		errx(64, "%s", why);
 	if (!strcmp(argv[1], "check"))
 		result = floating_check(&spec, why);
+	else if (!strcmp(argv[1], "probe"))
+		result = probe(&spec, why);
 	else if (!strcmp(argv[1], "remove"))
 		result = floating_remove(&spec, why);
 	else if (!strcmp(argv[1], "hold") && argc == 4)

@@ -2,16 +2,19 @@
 /*
  * An application on each host keeps trying to send from each floating address, and a client
  * pings them. No partition separates the client from a host. The judge sees only the frames.
+ * A stranger may have an address, too. Like Linux, it answers ARP, and ignores announcements.
  */
 
 #include <arpa/inet.h>
 #include <sys/param.h>
 #include "life/admin.h"
 #include "machine/network.h"
+#include "machine/packet.h"
 #include "wire.h"
 
 #define ADDRESSES_MAX	2
 #define CLIENT		htonl(10 << 24 | 77 << 16 | 255 << 8 | 1)
+#define STRANGER	0x99	/* the end of its MAC */
 #define TICK		(100 * MILLISECOND)
 /* The client forgets a neighbour that has not answered for so long. */
 #define ARP_LIFETIME	(30 * SECOND)
@@ -25,12 +28,14 @@
  * @unannounced: the frames that another host has sent since then
  * @neighbour: in the client's ARP cache, as of @confirmed
  * @answerer: of the last ping
+ * @strangers: machines outside the cluster that have it. @misled: the client's cache names one
  */
 static struct floating {
 	const char *text;
 	uint32_t address;
 	uint64_t lease, confirmed;
-	unsigned int announcers, unannounced;
+	unsigned int announcers, unannounced, strangers;
+	bool misled;
 	struct host *neighbour, *answerer;
 } floatings[ADDRESSES_MAX];
 static unsigned int n_floatings;
@@ -119,13 +124,44 @@ static void client_receive(struct floating *floating, const struct frame *frame)
 	if (frame->kind == FRAME_DATAGRAM || one_in(network.loss_one_in))
 		return;
 	floating->confirmed = world_now;
+	floating->misled &= !frame_is_arp(frame);
 	*(frame_is_arp(frame) ? &floating->neighbour : &floating->answerer) = this_host;
+}
+
+static void frame_deliver(struct host *to, const struct frame *frame)
+{
+	struct host *caller = this_host;
+
+	if (!host_runs(to) || one_in(network.loss_one_in))
+		return;
+	this_host = to;
+	to->kernel->frame_receive(frame);
+	this_host = caller;
+}
+
+static void probe_answer(const struct frame *probe)
+{
+	const struct floating *floating = floating_find(probe->to);
+	struct host *host;
+
+	if (floating && floating->strangers && !one_in(network.loss_one_in))
+		packet_deliver(this_host, &(struct frame){ FRAME_ARP_REPLY, probe->to }, STRANGER);
+	for_each_host(host)
+		if (host != this_host)
+			frame_deliver(host, probe);
 }
 
 static void wire_tap(const struct frame *frame)
 {
 	struct floating *floating = floating_find(frame->from);
+	struct host *host;
 
+	if (!frame->from)
+		probe_answer(frame);
+	else if (frame_is_arp(frame) && frame->to != CLIENT)
+		for_each_host(host)
+			if (host != this_host)
+				packet_deliver(host, frame, this_host->number);
 	if (!floating)
 		return;
 	judge_senders(floating);
@@ -133,15 +169,6 @@ static void wire_tap(const struct frame *frame)
 		return;
 	judge_announcements(floating, frame);
 	client_receive(floating, frame);
-}
-
-static void client_send(struct host *to, const struct frame *frame)
-{
-	if (!host_runs(to) || one_in(network.loss_one_in))
-		return;
-	this_host = to;
-	to->kernel->frame_receive(frame);
-	this_host = NULL;
 }
 
 static void client_ping(struct floating *floating)
@@ -153,9 +180,9 @@ static void client_ping(struct floating *floating)
 		floating->neighbour = NULL;
 	if (!floating->neighbour)
 		for_each_host(host)
-			client_send(host, &(struct frame){ FRAME_ARP_REQUEST, CLIENT, floating->address });
-	if (floating->neighbour)
-		client_send(floating->neighbour, &(struct frame){ FRAME_PING, CLIENT, floating->address });
+			frame_deliver(host, &(struct frame){ FRAME_ARP_REQUEST, CLIENT, floating->address });
+	if (floating->neighbour && !floating->misled)
+		frame_deliver(floating->neighbour, &(struct frame){ FRAME_PING, CLIENT, floating->address });
 }
 
 static struct host *floating_sender(const struct floating *floating)
@@ -222,10 +249,47 @@ struct host *wire_sender(const char *address)
 	return floating ? floating_sender(floating) : NULL;
 }
 
+static void stranger_comes(struct floating *floating)
+{
+	narrate("another machine gets the address %s", floating->text);
+	floating->strangers++;
+	floating->misled = true;
+	floating->confirmed = world_now;
+}
+
+static void stranger_leaves(struct floating *floating)
+{
+	narrate("the other machine gives up %s", floating->text);
+	floating->strangers--;
+}
+
+void wire_set_stranger(const char *address, bool has)
+{
+	(has ? stranger_comes : stranger_leaves)(floating_find(inet_addr(address)));
+}
+
+static bool fault_stranger(struct step *step)
+{
+	struct floating *floating = &floatings[pick(step, n_floatings ?: 1)];
+
+	if (!n_floatings)
+		return false;
+	stranger_comes(floating);
+	task_sleep(pick(step, 40 * SECOND));
+	stranger_leaves(floating);
+	return true;
+}
+
+static const struct action actions[] = {
+	{ "fault: another machine has a floating address", FAULT, 2, fault_stranger },
+	{ 0 }
+};
+
 static const struct path paths[] = {
+	{ "an owner finds that another machine has its address", "running: another machine" },
 	{ "an address moves" },
 	{ "a host that was frozen sends from an address that has moved" },
 	{ 0 }
 };
 
-HOLDER(.paths = paths)
+HOLDER(.actions = actions, .paths = paths)

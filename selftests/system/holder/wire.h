@@ -13,4 +13,7 @@ struct host *wire_answerer(const char *address);
 /* The host that can send from @address now, or NULL. */
 struct host *wire_sender(const char *address);
 
+/* A machine outside the cluster gets @address, which must be watched, or loses it. */
+void wire_set_stranger(const char *address, bool has);
+
 #endif

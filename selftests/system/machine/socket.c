@@ -10,6 +10,7 @@
 #include <sys/param.h>
 #include "memory.h"
 #include "network.h"
+#include "packet.h"
 #include "process.h"
 
 #define BUFFER_DEFAULT 212992
@@ -202,6 +203,8 @@ LIBC(int, socket, int family, int type, int protocol)
 
 	if (family == AF_NETLINK && (protocol == NETLINK_GENERIC || protocol == NETLINK_ROUTE))
 		return file_install(&this_host->kernel->netlink_socket(protocol)->file, type);
+	if (family == AF_PACKET)
+		return file_install(&packet_socket()->file, type);
 	if (family != AF_INET && family != AF_UNIX)
 		return libc_result(-EAFNOSUPPORT);
 	return file_install(kind == SOCK_DGRAM ? datagram_socket(sizeof(struct socket_file)) :

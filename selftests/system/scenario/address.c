@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A floating address. The judges of the wire watch over each of these. */
 
+#include <arpa/inet.h>
 #include "holder/service.h"
 #include "holder/wire.h"
 #include "scenario.h"
@@ -61,8 +62,11 @@ SCENARIO(an_owner_that_is_cut_off_falls_silent_though_its_daemon_hangs)
 SCENARIO(a_frozen_owner_sends_for_four_fifths_of_its_lease_at_most)
 {
 	start();
-	/* One that was still announcing would mislead the client. */
+	/* One that is about to announce would mislead the client. So wait until it has just done so. */
 	task_sleep(5 * SECOND);
+	wire_set_stranger(ADDRESS, true);
+	wire_set_stranger(ADDRESS, false);
+	UNTIL(answers(1));
 	clock_freeze(&hosts[1], 20 * SECOND);
 	isolate(1, TRAFFIC_ALL);
 	task_sleep(20 * SECOND + MILLISECOND);
@@ -213,4 +217,109 @@ SCENARIO(the_old_cluster_keeps_it_until_a_restore_is_confirmed)
 	power_on(3);
 	UNTIL(is(2, "lifecycle", "stopped") && is(3, "lifecycle", "stopped"));
 	CHECK(answers(1));
+}
+
+#define CONFLICT "another machine (02:00:00:00:00:99) has " ADDRESS
+
+static bool is_fine(unsigned int host)
+{
+	return !run(NULL, NODE(host), "paxosctl status --check")->status;
+}
+
+static void define(const char *address)
+{
+	found(3, "");
+	lead(3);
+	web = service_new("web");
+	web->address = address;
+	web->n_apps = 0;
+	wire_watch(address, web->lease * SECOND);
+}
+
+static void check_unused(const char *address, uint64_t duration)
+{
+	for (const uint64_t end = world_now + duration; world_now < end; task_sleep(50 * MILLISECOND))
+		CHECK(!wire_sender(address));
+}
+
+SCENARIO(an_address_in_use_is_left_alone_until_it_is_free)
+{
+	define(ADDRESS);
+	wire_set_stranger(ADDRESS, true);
+	service_install(web, NODE(1));
+	service_install(web, NODE(2));
+	check_unused(ADDRESS, 40 * SECOND);
+	CHECK(!is_fine(3) && shows(3, CONFLICT));
+	wire_set_stranger(ADDRESS, false);
+	check_fine();
+	CHECK(!logged(1, "failure 1 of") && !logged(2, "failure 1 of"));
+}
+
+SCENARIO(the_address_of_a_member_is_refused_even_while_that_is_off)
+{
+	static char address[INET_ADDRSTRLEN];
+
+	define(ADDRESS);
+	web->address = inet_ntop(AF_INET, &hosts[2].address, address, sizeof(address));
+	power_off(2);
+	service_install(web, NODE(1));
+	check_unused(address, 20 * SECOND);
+	CHECK(shows(3, "is the address of member 2"));
+}
+
+SCENARIO(an_owner_reports_a_conflict_and_keeps_its_address)
+{
+	start();
+	wire_set_stranger(ADDRESS, true);
+	UNTIL(shows(3, CONFLICT));
+	task_sleep(60 * SECOND);
+	CHECK(!is_fine(3) && wire_sender(ADDRESS) == &hosts[1] && !logged(1, "must stop"));
+	power_off(1);
+	UNTIL(shows(3, "failing on host 2*" CONFLICT));
+	wire_set_stranger(ADDRESS, false);
+	power_on(1);
+	check_fine();
+}
+
+SCENARIO(a_new_address_is_probed_while_the_service_runs_with_its_old_one)
+{
+	start();
+	web->address = "10.77.200.2";
+	service_write(web, NODE(2));
+	wire_set_stranger(web->address, true);
+	service_hang_up(web, NODE(2));
+	UNTIL(logged(2, "unfit: another machine"));
+	power_off(1);
+	check_unused(web->address, 30 * SECOND);
+}
+
+/* A round of probes takes 900 ms. No host may take another for a stranger, either. */
+SCENARIO(a_takeover_waits_for_no_probe)
+{
+	start();
+	service_install(web, NODE(3));
+	check_fine();
+	for (unsigned int move = 1; move <= 30; move++) {
+		const uint64_t since = world_now;
+
+		ON(3, "paxosctl failover move web %u", 1 + move % 3);
+		CHECK(answers(1 + move % 3) && world_now - since < 600 * MILLISECOND);
+		task_sleep(200 * MILLISECOND + draw(2 * SECOND));
+	}
+	for (unsigned int host = 1; host <= 3; host++)
+		CHECK(!logged(host, "another machine"));
+}
+
+/* The client's ARP cache would last for 30 s. */
+SCENARIO(a_later_announcement_repairs_the_cache_of_a_client)
+{
+	start();
+	for (unsigned int round = 0; round < 3; round++) {
+		task_sleep(20 * SECOND);
+		wire_set_stranger(ADDRESS, true);
+		wire_set_stranger(ADDRESS, false);
+		CHECK(!answers(1));
+		task_sleep(12 * SECOND);
+		CHECK(answers(1));
+	}
 }
