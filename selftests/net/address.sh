@@ -128,6 +128,78 @@ foreign() {
 }
 an_address_that_somebody_else_configured_is_left_alone() { in_both foreign; }
 
+probes() {
+	on 1 floater probe "$spec"
+	refused 1 "another machine .$(mac_of 2). has ${near}2:" on 1 floater probe "${near}2/$prefix"
+	refused 1 CAP_NET_RAW on 1 setpriv --bounding-set -net_raw floater probe "$spec"
+	hold 1
+	on 1 floater probe "$spec dev eth0"
+	on 2 ip address add "$address" dev eth0 nodad
+	until_true refused 1 "another machine .$(mac_of 2)" on 1 floater probe "$spec dev eth0"
+	on 2 ip address flush to "$address"
+}
+# Host 1 has a second interface on the network, which answers ARP for all of its addresses.
+a_probe_finds_another_machine_but_not_the_host_itself() {
+	local i
+	on net ip link add twin up master br0 type veth peer name twin netns paxos-1
+	on 1 ip link set twin up
+	in_both probes
+	on 1 ip link del twin
+	for i in 2 3 net; do
+		on "$i" ip neighbour flush to 10.77.0.1
+	done
+}
+
+a_link_local_address_moves() {
+	local address=fe80::50 spec='fe80::50/64 dev eth0'
+	on 1 floater probe "$spec"
+	hold 1
+	stand_by 2
+	until_true reaches net "$address%br0"
+	refused 1 "another machine .$(mac_of 1)" on 3 floater probe "$spec"
+	crash 1
+	until_true says 2 held
+	reaches net "$address%br0"
+	[[ $(on net ip neighbour show "$address") == *"$(mac_of 2)"* ]]
+	not reaches 1 -I "$address%eth0" ff02::1%eth0
+	on 1 floater remove "$spec"
+	not has 1
+	stop 2
+}
+
+# burst COUNT MAC: there are five more announcements, too soon to be the periodic ones.
+burst() {
+	local began=$SECONDS
+	until_true saw "$1" "announces $2"
+	[ -z "$timed" ] || ((SECONDS - began < 10))
+}
+
+announcements() {
+	local mac new=02:00:00:00:00:51 before=$((5 + ${full:-0}))	# the sixth is periodic
+	mac=$(mac_of 1)
+	observe
+	hold 1
+	until_true saw "$before" "announces $mac"
+	on net ip link set port1 down
+	until_true refused 1 'no carrier' on 1 floater check "$spec"
+	on net ip link set port1 up
+	burst $((before + 5)) "$mac"
+	on 1 ip link set eth0 address "$new"
+	burst 5 "$new"
+	on 1 ip link set eth0 address "$mac"
+}
+announcements_go_on_and_follow_a_new_link_or_mac() { in_both announcements; }
+
+a_host_finds_its_own_address_although_it_can_bind_to_any() {
+	local near
+	on 2 sysctl -w net.ipv{4,6}.ip_nonlocal_bind=1
+	for near in 10.77.0. fd77::; do
+		(umask 077 && paxosd config "$near"{1,2,3} >"$work/any.conf")
+		refused 0 'member 2 of group' on 2 paxosd --check "$work/any.conf"
+	done
+	on 2 sysctl -w net.ipv{4,6}.ip_nonlocal_bind=0
+}
+
 handover() {
 	hold 1
 	stand_by 2
@@ -358,6 +430,9 @@ a_namespace_takes_its_blocked_addresses_with_it() {
 run_tests three_hosts_have_a_client \
 	an_unfit_host_says_why \
 	an_address_that_somebody_else_configured_is_left_alone \
+	a_probe_finds_another_machine_but_not_the_host_itself \
+	a_link_local_address_moves \
+	a_host_finds_its_own_address_although_it_can_bind_to_any \
 	only_the_holder_has_the_address \
 	after_a_kill_the_lock_is_free_and_the_address_blocked \
 	cuts_and_kills_never_give_two_responders \
@@ -367,5 +442,6 @@ run_tests three_hosts_have_a_client \
 	a_standby_does_not_advertise_the_address_as_a_proxy \
 	only_the_oldest_of_many_retired_addresses_is_forgotten \
 	closing_without_a_quorum_does_not_wait_for_the_lease \
+	announcements_go_on_and_follow_a_new_link_or_mac \
 	a_group_may_be_deleted_and_come_back \
 	a_namespace_takes_its_blocked_addresses_with_it
