@@ -77,17 +77,18 @@ mend_all() {
 
 # round FAULT TIME: add the milliseconds until the takeover, and those with two owners, to $work/times.
 round() {
-	local i began
+	local i began client
 	for i in 1 2 3; do
 		"start_$system" $i "$2"
 	done
 	has_address 1
 	spawn net responders br0 $ADDRESS >"$work/seen"
+	client=$!
 	nap $((2000 + RANDOM % 1000))
 	began=${EPOCHREALTIME/./}
 	"fault_$1"
 	sleep $WATCH
-	kill $!
+	kill "$client"
 	awk -v began="$began" '
 		$1 == "speaks" && !owner { owner = $2 }
 		$1 == "speaks" && $2 != owner && !took { took = $3 - began }
