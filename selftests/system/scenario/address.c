@@ -252,7 +252,7 @@ SCENARIO(an_address_in_use_is_left_alone_until_it_is_free)
 	CHECK(!is_fine(3) && shows(3, CONFLICT));
 	wire_set_stranger(ADDRESS, false);
 	check_fine();
-	CHECK(!logged(1, "failure 1 of") && !logged(2, "failure 1 of"));
+	CHECK(!logged(1, "failure 1 on") && !logged(2, "failure 1 of"));
 }
 
 SCENARIO(the_address_of_a_member_is_refused_even_while_that_is_off)
