@@ -89,7 +89,7 @@ mutant unready-voter-is-a-copy scenario/rejoin nor_is_one_of_the_last_two \
 mutant removed-host-adds-itself scenario/admission a_removed_host_stays_removed \
 	membership/admission/claim.c '== ENOENT &&' '>= ENOENT &&'
 mutant demoted-member-votes scenario/rejoin a_demoted_member_stays_so_after_a_new_mainboard \
-	membership/admission/claim.c 'le64toh(blank ?' 'le64toh(true ?'
+	membership/admission/claim.c 'if (request->blank)' 'if (request->blank || true)'
 mutant new-machine-id-is-a-move scenario/rejoin a_machine_id_may_change_under_a_running_kernel \
 	member.c '[CAUSE_OTHER_MACHINE] = false' '[CAUSE_OTHER_MACHINE] |= false'
 mutant repair-never-trims scenario/rejoin a_bad_byte_on_a_crowded_disk_is_repaired_while_the_member_votes \
