@@ -13,6 +13,7 @@
 ROUNDS=${1:-5}
 ADDRESS=10.77.0.50
 WATCH=10	# seconds after a fault
+exec 7>&1	# the output of a test that passes is not shown
 
 has_address() { [[ $(ip -n "paxos-$1" -o address) == *" $ADDRESS/"* ]]; }
 
@@ -110,7 +111,7 @@ row() {
 		line+=" $(sort -n "$work/times" | sed -n "$((ROUNDS / 2 + 1))s/ .*//p") | $both |"
 		[[ $system != paxos || $both = 0 ]] || wrong "two owners after the fault $fault"
 	done
-	say "$line"
+	echo "# $line" >&7
 }
 
 three_hosts_have_a_client() {
