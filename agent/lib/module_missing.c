@@ -49,8 +49,8 @@ static void begin(const char *root, const char *path, char text[64])
 }
 
 /* modules.dep has a line for each module: "extra/paxos_kv.ko.xz: extra/paxos.ko.xz". */
-static bool find_module(const char *root, const char *release, const char *name,
-			char path[PATH_MAX])
+bool module_find(const char *root, const char *release, const char *name,
+		 char path[PATH_MAX])
 {
 	char index[PATH_MAX], file[NAME_MAX], *line = NULL, *base;
 	size_t size = 0;
@@ -107,16 +107,16 @@ static bool locked_down(const char *root)
 	return *text && !strstr(text, "[none]");
 }
 
-static bool wants_signature(const char *root)
+bool module_needs_signature(const char *root)
 {
 	char text[64];
 
 	begin(root, "/sys/module/module/parameters/sig_enforce", text);
-	return *text == 'Y';
+	return *text == 'Y' || locked_down(root);
 }
 
 /* The variable's four bytes of attributes are before its value. */
-static bool secure_boot(const char *root)
+bool module_secure_boot(const char *root)
 {
 	char text[64] = "";
 
@@ -152,7 +152,7 @@ static void refused(const char *root, const char *path, const char *name,
 	const char *fault = is_unsigned(path) ?
 		"is not signed" : "is not signed with a key that it knows";
 
-	if (secure_boot(root))
+	if (module_secure_boot(root))
 		snprintf(text, size,
 			 "with Secure Boot the kernel does not load %s, which %s: %s; see SECURE BOOT in paxosd(8)",
 			 name, fault, is_unsigned(path) ?
@@ -170,13 +170,13 @@ void module_missing(const char *root, const char *release, const char *name,
 	char path[PATH_MAX], disabled[64];
 
 	begin(root, "/proc/sys/kernel/modules_disabled", disabled);
-	if (!find_module(root, release, name, path))
+	if (!module_find(root, release, name, path))
 		not_built(root, release, name, text, size);
 	else if (*disabled == '1')
 		snprintf(text, size,
 			 "%s is not loaded, and kernel.modules_disabled = 1 prevents loading it until the host restarts: list it in /etc/modules-load.d",
 			 name);
-	else if (locked_down(root) || wants_signature(root))
+	else if (module_needs_signature(root))
 		refused(root, path, name, text, size);
 	else
 		snprintf(text, size,

@@ -2,6 +2,8 @@
 #ifndef _PAXOS_LIB_MODULE_MISSING_H
 #define _PAXOS_LIB_MODULE_MISSING_H
 
+#include <limits.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 /* What programs say after an upgrade if they need more than the old module has. */
@@ -17,5 +19,12 @@ void module_missing(const char *root, const char *release, const char *name,
 
 /* The same of this host. */
 void module_missing_here(const char *name, char *text, size_t size);
+
+/* Does the index of kernel @release list the module @name? Then @path is its file. */
+bool module_find(const char *root, const char *release, const char *name,
+		 char path[PATH_MAX]);
+/* Does the running kernel refuse unsigned modules? Was it started with Secure Boot? */
+bool module_needs_signature(const char *root);
+bool module_secure_boot(const char *root);
 
 #endif

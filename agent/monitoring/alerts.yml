@@ -216,6 +216,15 @@ groups:
           summary: This host's RAM cannot hold a full store
           description: Add RAM, or lower the limit with paxosctl kv limit.
 
+      - alert: PaxosNextKernelLacksModules
+        expr: paxos_warning{kind="next_kernel"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: This host would not return from a reboot
+          description: Its newest kernel cannot load the modules. paxosd --check-kernel names the remedy.
+
       - alert: PaxosDiskFillingUp
         expr: paxos_warning{kind="disk_space"} == 1 or paxos_warning{kind="snapshot_space"} == 1
         labels:

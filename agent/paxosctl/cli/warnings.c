@@ -33,18 +33,24 @@ bool warning_is_note(const struct control_warning *warning)
 	return !strcmp(warning->kind, "copy");
 }
 
-static const char *second_host_in(const struct control_warning *warning, unsigned int n)
+static const char *find_kind(const char *kind, const struct control_warning *warning, unsigned int n)
 {
 	for (; n--; warning++)
-		if (!strcmp(warning->kind, "second_host"))
+		if (!strcmp(warning->kind, kind))
 			return warning->text;
 	return NULL;
 }
 
 const char *warnings_second_host(const struct warnings *warnings)
 {
-	return second_host_in(warnings->list.warnings, warnings->list.n) ?:
-	       second_host_in(warnings->health.causes, warnings->health.n_causes);
+	return find_kind("second_host", warnings->list.warnings, warnings->list.n) ?:
+	       find_kind("second_host", warnings->health.causes, warnings->health.n_causes);
+}
+
+const char *warnings_next_kernel(const struct warnings *warnings)
+{
+	return find_kind("next_kernel", warnings->list.warnings, warnings->list.n) ?:
+	       find_kind("member_kernel", warnings->health.causes, warnings->health.n_causes);
 }
 
 bool warnings_degraded(const struct warnings *warnings)

@@ -32,6 +32,8 @@ const char *warnings_critical(const struct warnings *warnings);
 bool warning_is_note(const struct control_warning *warning);
 /* The text with which any member warns of two hosts with one id, or NULL. */
 const char *warnings_second_host(const struct warnings *warnings);
+/* The same for a next kernel that cannot load the modules. */
+const char *warnings_next_kernel(const struct warnings *warnings);
 /* Is there a fault, or less redundancy than there should be? */
 bool warnings_degraded(const struct warnings *warnings);
 /* One indented line each. */

@@ -25,8 +25,9 @@ static const char *objection(const struct group_view *view, unsigned int id)
 	for (unsigned int i = 0; i < health->n_members; i++) {
 		if (health->members[i].id != id)
 			continue;
+		/* A rolling reboot that would lose a member should not even begin. */
 		if (health->members[i].stoppable)
-			return NULL;
+			return warnings_next_kernel(&view->warnings);
 		if (!health->should_survive)
 			return "the group needs every voter";
 		if (id == view->state.leader && health->survives > 0 && !health->n_faults)

@@ -7,7 +7,7 @@ _paxosd()
 
 	case $COMP_CWORD-${COMP_WORDS[1]} in
 	1-*) words='config setup reload force leave recover verify snapshot --check
-		--state-directory --help --version' ;;
+		--check-kernel --state-directory --help --version' ;;
 	2-snapshot) words='show restore' ;;
 	esac
 	mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")

@@ -130,6 +130,14 @@ static const struct kind {
 		.name = "no_spare_voter",
 		.over = "this host no longer depends on every voter",
 	},
+	[WARNING_NEXT_KERNEL] = {
+		.name = "next_kernel",
+		.over = "the warning about this host's next kernel no longer applies",
+	},
+	[WARNING_MEMBER_KERNEL] = {
+		.name = "member_kernel",
+		.over = "no other member warns about its next kernel any more",
+	},
 	[WARNING_RELOAD] = {
 		.name = "reload",
 		.over = "the configuration file is in force again",

@@ -189,6 +189,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosStoreExceedsRam",kind="store_ram"}', value: 1}
 
+  - name: the next kernel lacks the modules for longer than a build takes
+    interval: 1m
+    input_series:
+      - {series: 'paxos_warning{kind="next_kernel"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PaxosNextKernelLacksModules",kind="next_kernel"}', value: 1}
+
   - name: the store warns, becomes critical, and recovers
     interval: 1m
     input_series:

@@ -24,7 +24,7 @@ static void list_append(struct list *list, const char *text)
 __attribute__((format(printf, 2, 3)))
 static void list_add(struct list *list, const char *format, ...)
 {
-	char text[160];
+	char text[400];
 	va_list args;
 
 	if (list->n++ > PLACES_MAX)
@@ -174,6 +174,27 @@ static void find_unable(const struct health_facts *facts, struct list *list)
 		list_add(list, "member %u is catching up, and does not vote yet", id);
 }
 
+static bool tells_of_next_kernel(const struct vitals *vitals)
+{
+	return !strcmp(vitals->warning, "next_kernel");
+}
+
+/* This member has a warning of its own. Only one remedy is quoted, so that all members fit. */
+static void find_next_kernel(const struct health_facts *facts, struct list *list)
+{
+	uint8_t id;
+
+	for_each_member(id, facts->heard & ~bit(facts->self)) {
+		const struct vitals *vitals = &facts->vitals[id];
+
+		if (vitals->next_kernel && !list->n && tells_of_next_kernel(vitals))
+			list_add(list, "on member %u, %s", id, vitals->text);
+		else if (vitals->next_kernel)
+			list_add(list, "member %u would not return from a reboot (run paxosd --check-kernel there)",
+				 id);
+	}
+}
+
 bool causes_find(const struct health_facts *facts, enum fault fault,
 		 char text[CONTROL_WARNING_SIZE])
 {
@@ -192,6 +213,7 @@ bool causes_find(const struct health_facts *facts, enum fault fault,
 		[FAULT_LINK_LOSS] = { find_loss,
 			". Look for errors or congestion on that path (ip -s link, mtr)" },
 		[FAULT_VOTER_UNABLE] = { find_unable, ". See paxosctl status on that host" },
+		[FAULT_NEXT_KERNEL] = { find_next_kernel, "" },
 	};
 	struct list list = { .text = text };
 
@@ -227,7 +249,8 @@ void causes_add_notes(const struct health_facts *facts, struct control_health *h
 	uint8_t id, busiest = facts->self;
 
 	for_each_member(id, facts->heard) {
-		if (all[id].warning[0] && strcmp(all[id].warning, all[facts->self].warning))
+		if (all[id].warning[0] && strcmp(all[id].warning, all[facts->self].warning) &&
+		    !tells_of_next_kernel(&all[id]))
 			note_add(health, all[id].warning, "member %u warns: %s", id, all[id].text);
 		if (all[id].rate > all[busiest].rate)
 			busiest = id;

@@ -104,6 +104,7 @@ void vitals_take(struct vitals *vitals, const struct group_state *state, uint64_
 		.unable = why_unable(state),
 		/* The leader promotes no others. */
 		.wants = membership.wants && (membership.generation || process.config.auto_replace),
+		.next_kernel = !!warning_state(WARNING_NEXT_KERNEL).level,
 	};
 	for (unsigned int i = 0; i < state->n_members; i++)
 		take_link(vitals, state, &state->members[i], now);
