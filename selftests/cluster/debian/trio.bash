@@ -36,6 +36,7 @@ install_host() {
 		cp -r "$(find "$2" -path "*/lib/modules/$1")" root/usr/lib/modules
 		chroot root sh -ec "depmod $1; update-initramfs -c -k $1
 			linux-update-symlinks install $1 /boot/vmlinuz-$1"
+		find root/boot -name "vmlinuz-*" ! -name "vmlinuz-$1" -delete
 		umount root' "$work" "${modules##*/}" "$kernel"
 }
 
