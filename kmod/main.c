@@ -33,7 +33,7 @@ static int __net_init net_init(struct net *net)
 
 static void __net_exit net_pre_exit(struct net *net)
 {
-	paxos_groups_kill(paxos_net(net));
+	paxos_groups_kill(net);
 }
 
 static void __net_exit net_exit(struct net *net)
@@ -117,7 +117,7 @@ static void __exit paxos_exit(void)
 	WRITE_ONCE(leaving, true);
 	down_read(&net_rwsem);
 	for_each_net(net)
-		paxos_groups_kill(paxos_net(net));
+		paxos_groups_kill(net);
 	synchronize_rcu();
 	for_each_net(net)
 		paxos_groups_reap(paxos_net(net));

@@ -1174,13 +1174,16 @@ operations:
             - member
     -
       name: group-del
-      doc: Delete a group. Requests under way end.
+      doc: |
+        Delete a group. Requests under way end. With its own cluster, the group
+        will be added again, and kernel subsystems wait for that.
       attribute-set: paxos
       flags: [ uns-admin-perm ]
       do:
         request:
           attributes:
             - group
+            - cluster
     -
       name: group-get
       doc: What GROUP_ADD took, except the key, and the state of the group.

@@ -49,16 +49,26 @@ static int handle_propose(struct paxos_handle *handle,
 	return err;
 }
 
+static struct paxos_value *handle_value(struct paxos_handle *handle, const void *bytes, u32 len)
+{
+	struct paxos_value *made;
+
+	rcu_read_lock();
+	made = paxos_value_make(READ_ONCE(handle->group), bytes, len, GFP_NOWAIT);
+	rcu_read_unlock();
+	return made;
+}
+
 static int propose_bytes(struct paxos_handle *handle,
 			 struct paxos_request *request, const void *bytes,
 			 u32 len, u32 timeout_ms)
 {
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 	struct paxos_value *made;
 	int err;
 
-	made = paxos_value_make(group, bytes, len, GFP_NOWAIT);
-	paxos_group_lock(group);
+	made = handle_value(handle, bytes, len);
+	group = paxos_handle_lock(handle);
 	err = handle_propose(handle, request, bytes, len, &made, timeout_ms);
 	paxos_group_unlock(group);
 	paxos_value_drop(made);
@@ -84,7 +94,7 @@ static int propose_bytes(struct paxos_handle *handle,
  * returns. Otherwise nothing was proposed, and done() will not be called:
  * * -EMSGSIZE: the value is too long
  * * -EAGAIN: too many proposals are under way
- * * -EUNATCH: the group has no agent, or is not started
+ * * -EUNATCH: the group has no agent or is not started, or the member is starting over
  * * -ENOLINK: the group has no leader or no quorum, or this host is not a
  *   member
  * * -ENOMEM: there is no memory, or the group holds as many bytes as it may
@@ -166,11 +176,14 @@ EXPORT_SYMBOL_GPL(paxos_propose_vital);
  */
 void paxos_more(struct paxos_handle *handle)
 {
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 
+	rcu_read_lock();
+	group = READ_ONCE(handle->group);
 	spin_lock_bh(&group->lock);
 	paxos_core_more(&group->core, paxos_now());
 	spin_unlock_bh(&group->lock);
+	rcu_read_unlock();
 }
 EXPORT_SYMBOL_GPL(paxos_more);
 
@@ -188,13 +201,13 @@ static void waiter_done(struct paxos_request *request)
  * Wait until the request has ended. A fatal signal ends it early; otherwise it
  * ends by its timeout.
  */
-static void waiter_wait(struct paxos_group *group, struct waiter *waiter)
+static void waiter_wait(struct paxos_handle *handle, struct waiter *waiter)
 {
 	if (!wait_for_completion_killable(&waiter->done))
 		return;
-	paxos_group_lock(group);
-	paxos_request_cancel(group, &waiter->request);
-	paxos_group_unlock(group);
+	paxos_handle_lock(handle);
+	paxos_request_cancel(handle->group, &waiter->request);
+	paxos_group_unlock(handle->group);
 	wait_for_completion(&waiter->done);
 }
 
@@ -214,7 +227,7 @@ int paxos_propose_wait(struct paxos_handle *handle, const void *bytes, u32 len,
 		       u32 timeout_ms, u64 *slot)
 {
 	struct waiter waiter = { .request.done = waiter_done };
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 	struct paxos_value *made;
 	int err;
 
@@ -223,8 +236,8 @@ int paxos_propose_wait(struct paxos_handle *handle, const void *bytes, u32 len,
 	if (len > PAXOS_VALUE_MAX)
 		return -EMSGSIZE;
 	init_completion(&waiter.done);
-	made = paxos_value_make(group, bytes, len, GFP_NOWAIT);
-	paxos_group_lock(group);
+	made = handle_value(handle, bytes, len);
+	group = paxos_handle_lock(handle);
 	err = paxos_handle_begin(handle);
 	if (!err) {
 		err = handle_propose(handle, &waiter.request, bytes, len, &made,
@@ -236,7 +249,7 @@ int paxos_propose_wait(struct paxos_handle *handle, const void *bytes, u32 len,
 	paxos_value_drop(made);
 	if (err)
 		return err;
-	waiter_wait(group, &waiter);
+	waiter_wait(handle, &waiter);
 	paxos_handle_put(handle);
 	if (slot)
 		*slot = waiter.request.slot;
@@ -247,10 +260,10 @@ EXPORT_SYMBOL_GPL(paxos_propose_wait);
 /* 1: all up to @slot is applied; 0: not yet; an error: it will not be. */
 static int handle_applied(struct paxos_handle *handle, u64 slot)
 {
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 	int ret;
 
-	paxos_group_lock(group);
+	group = paxos_handle_lock(handle);
 	if (paxos_handle_halted(handle, false))
 		ret = -EBADMSG;
 	else if (!handle->ops || handle->applied >= slot)
@@ -283,10 +296,10 @@ static int await_applied(struct paxos_handle *handle, u64 slot, u64 deadline)
 static int handle_read(struct paxos_handle *handle,
 		       struct paxos_request *request, u64 deadline)
 {
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 	int err;
 
-	paxos_group_lock(group);
+	group = paxos_handle_lock(handle);
 	request->handle = handle;
 	err = paxos_handle_halted(handle, false) ? -EBADMSG : paxos_handle_begin(handle);
 	if (!err) {
@@ -345,18 +358,17 @@ EXPORT_SYMBOL_GPL(paxos_await);
 static int read_quorum(struct paxos_handle *handle, u64 deadline, u64 *slot)
 {
 	struct waiter waiter = { .request.done = waiter_done };
-	struct paxos_group *group = handle->group;
 	int err;
 
 	init_completion(&waiter.done);
 	err = handle_read(handle, &waiter.request, deadline);
 	if (err)
 		return err;
-	waiter_wait(group, &waiter);
+	waiter_wait(handle, &waiter);
 	*slot = waiter.request.slot;
 	if (waiter.request.result == PAXOS_RESULT_CHOSEN)
 		return 0;
-	if (READ_ONCE(group->dead) || READ_ONCE(handle->closing))
+	if (paxos_gone(handle) || READ_ONCE(handle->closing))
 		return -ESHUTDOWN;
 	return fatal_signal_pending(current) ? -EINTR : -ENOLINK;
 }
@@ -380,19 +392,19 @@ static int read_quorum(struct paxos_handle *handle, u64 deadline, u64 *slot)
  *   time
  * * -EINTR: a fatal signal came
  * * -EAGAIN: too many reads are under way
- * * -EUNATCH: the group has no agent, or is not started
+ * * -EUNATCH: the group has no agent or is not started, or the member is starting over
  * * -ESHUTDOWN: the group was deleted, or @handle is being closed
  * * -EBADMSG: this member's log differs from the others' (see paxos_halted())
  * * if @handle was stopped, the error that ops->stop was given, such as -ESTALE
  */
 int paxos_read_barrier(struct paxos_handle *handle, u32 timeout_ms)
 {
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 	u64 deadline = paxos_now() + (u64)timeout_ms * USEC_PER_MSEC;
 	u64 slot;
 	int err;
 
-	paxos_group_lock(group);
+	group = paxos_handle_lock(handle);
 	err = paxos_handle_begin(handle);
 	paxos_group_unlock(group);
 	if (err)
@@ -421,16 +433,32 @@ EXPORT_SYMBOL_GPL(paxos_read_barrier);
  */
 bool paxos_leads(struct paxos_handle *handle)
 {
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 	bool leads;
 
-	paxos_group_lock(group);
+	group = paxos_handle_lock(handle);
 	leads = !paxos_group_able(group) && !paxos_halted(handle) &&
 		group->core.role == PAXOS_LEADER && group->core.quorum;
 	paxos_group_unlock(group);
 	return leads;
 }
 EXPORT_SYMBOL_GPL(paxos_leads);
+
+/**
+ * paxos_self() - this host's member id
+ * @handle: of the group
+ *
+ * It is the same after a reboot, and after the member has started over.
+ *
+ * Context: Any; takes no lock.
+ * Return: the id, from 1 on, as in paxosctl status. Its bit among the voters of
+ * &paxos_handle_ops.view is BIT_ULL(id - 1).
+ */
+u8 paxos_self(struct paxos_handle *handle)
+{
+	return READ_ONCE(handle->self);
+}
+EXPORT_SYMBOL_GPL(paxos_self);
 
 /**
  * paxos_level() - the feature level on which the group has agreed
@@ -445,11 +473,11 @@ EXPORT_SYMBOL_GPL(paxos_leads);
  */
 u8 paxos_level(struct paxos_handle *handle)
 {
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 	u8 level;
 
-	paxos_group_lock(group);
-	level = group->core.config.level;
+	group = paxos_handle_lock(handle);
+	level = max(handle->level, group->core.config.level);
 	paxos_group_unlock(group);
 	return level;
 }
@@ -478,8 +506,12 @@ EXPORT_SYMBOL_GPL(paxos_level);
  */
 bool paxos_halted(struct paxos_handle *handle)
 {
-	return READ_ONCE(handle->group->divergence.halted) ||
-	       READ_ONCE(handle->consumer.digests.differs);
+	bool halted;
+
+	rcu_read_lock();
+	halted = READ_ONCE(READ_ONCE(handle->group)->divergence.halted);
+	rcu_read_unlock();
+	return halted || READ_ONCE(handle->consumer.digests.differs);
 }
 EXPORT_SYMBOL_GPL(paxos_halted);
 
@@ -488,15 +520,15 @@ EXPORT_SYMBOL_GPL(paxos_halted);
  * @handle: of the group
  *
  * A deleted group does not come back. A group that is added later under the
- * same id is another one, for which paxos_open() must be called again. This
- * function also works if @handle was stopped earlier and gets no more
- * callbacks.
+ * same id is another one, for which paxos_open() must be called again. A member
+ * that starts over keeps its group, except for handles that were stopped earlier or
+ * have &paxos_handle_ops.reopens. This function works for those, too.
  *
  * Context: Any; takes no lock.
  */
 bool paxos_gone(struct paxos_handle *handle)
 {
-	return READ_ONCE(handle->group->dead);
+	return READ_ONCE(handle->gone);
 }
 EXPORT_SYMBOL_GPL(paxos_gone);
 
@@ -512,9 +544,9 @@ EXPORT_SYMBOL_GPL(paxos_gone);
  */
 void paxos_eager(struct paxos_handle *handle, bool eager)
 {
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 
-	paxos_group_lock(group);
+	group = paxos_handle_lock(handle);
 	handle->lazy = !eager;
 	if (eager && !group->dead)
 		paxos_core_watch(&group->core, paxos_now());
@@ -534,7 +566,7 @@ EXPORT_SYMBOL_GPL(paxos_eager);
  */
 void paxos_distance(struct paxos_handle *handle, u32 *us, u32 *bytes)
 {
-	paxos_group_lock(handle->group);
+	paxos_handle_lock(handle);
 	paxos_members_distance(handle->group, us, bytes);
 	paxos_group_unlock(handle->group);
 }

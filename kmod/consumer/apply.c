@@ -63,6 +63,20 @@ void paxos_handles_watch(struct paxos_group *group)
 	paxos_handles_kick(group);
 }
 
+/* The group has delivered another slot. */
+void paxos_handles_deliver(struct paxos_group *group, u64 slot)
+{
+	struct paxos_handle *handle;
+
+	lockdep_assert_held(&group->lock);
+	list_for_each_entry(handle, &group->consumer.handles, node) {
+		/* The core keeps few checksums, so the work item could be too late. */
+		if (unlikely(handle->consumer.former.slot == slot))
+			handle->consumer.former.found = group->core.checksum;
+		queue_work(handle->queue, &handle->work);
+	}
+}
+
 /* Does a consumer want the values of other hosts at once? */
 bool paxos_handles_eager(const struct paxos_group *group)
 {
@@ -130,7 +144,8 @@ static enum call handle_take_call(struct paxos_handle *handle,
 	int err;
 
 	lockdep_assert_held(&group->lock);
-	if (!handle->consumer.feeding.broken)
+	if (!handle->consumer.feeding.broken && !handle->consumer.former.slot &&
+	    !handle->consumer.stop)
 		handle->applied = handle->next - 1;
 	/* A view is released even if nothing else is told any more. */
 	if (unlikely(handle->consumer.saving.state) &&
@@ -138,14 +153,16 @@ static enum call handle_take_call(struct paxos_handle *handle,
 		return CALL_SNAPSHOT;
 	if (handle->closing || handle->stopped)
 		return CALL_NONE;
-	if (group->dead)
+	if (paxos_gone(handle))
 		return take_stop(handle, -ESHUTDOWN);
 	if (handle->ops->quorum && handle->quorum != group->consumer.quorum) {
 		handle->quorum = group->consumer.quorum;
 		return CALL_QUORUM;
 	}
 	/* What this member holds may not be what was chosen. */
-	if (group->divergence.halted || handle->from_now)
+	if (group->divergence.halted || handle->from_now || group->dead)
+		return CALL_NONE;
+	if (unlikely(handle->consumer.former.slot) && !paxos_consumer_verify(&handle->consumer))
 		return CALL_NONE;
 	if (handle->ops->view && view_due(handle)) {
 		/* So far these voters are from a file, which may have changed. */
@@ -227,4 +244,5 @@ void paxos_apply_work(struct work_struct *work)
 	} while (call != CALL_NONE);
 	memalloc_noio_restore(noio);
 	set_active_memcg(before);
+	paxos_reattach_work(work);
 }

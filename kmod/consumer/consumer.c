@@ -39,7 +39,7 @@ void paxos_consumer_enter(struct paxos_consumer *consumer,
 	consumer->group = group;
 	consumer->feeding.in.group = group;
 	consumer->saving.out.group = group;
-	list_add_tail(&consumer->node, &group->consumer.consumers);
+	list_move_tail(&consumer->node, &group->consumer.consumers);
 }
 
 /* Is an extra view() due for the configuration of @slot, which is in force? */

@@ -12,6 +12,7 @@
 
 #include <linux/completion.h>
 #include <linux/list.h>
+#include <linux/mutex.h>
 #include <linux/refcount.h>
 #include <linux/types.h>
 #include <linux/wait.h>
@@ -21,6 +22,7 @@
 #include "core/config.h"
 #include "core/value.h"
 
+struct net;
 struct paxos_asker;
 struct paxos_core;
 struct paxos_group;
@@ -158,6 +160,20 @@ struct paxos_digests {
 };
 
 /**
+ * struct paxos_former_log - what a consumer's state was made from, before its member started over
+ * @slot: the last one of that log; 0: there is nothing to verify
+ * @checksum: of that log
+ * @found: the checksum of the present log at @slot; 0: not known
+ * @differs: that log was known to differ from the other members'
+ */
+struct paxos_former_log {
+	u64 slot;
+	u64 checksum;
+	u64 found;
+	bool differs;
+};
+
+/**
  * struct paxos_consumer - the part of a handle with ops that is for snapshots
  * @node: in &paxos_consumers.consumers
  * @next: points to the next slot to apply, in the handle
@@ -183,11 +199,16 @@ struct paxos_consumer {
 	struct paxos_saving saving;
 	struct paxos_feeding feeding;
 	struct paxos_digests digests;
+	struct paxos_former_log former;
 };
 
 /**
  * struct paxos_handle - a group that a kernel subsystem has open
- * @group: with a reference
+ * @group: with a reference. Only @work changes it (reattach.c), so callers need RCU or
+ *         paxos_handle_lock()
+ * @all: in paxos_handles
+ * @gone: see paxos_gone(). Until then, the handle of a dead group waits for the next one
+ * @self: see paxos_self()
  * @ops: from paxos_open(), or NULL
  * @context: from paxos_open()
  * @queue: for @work; NULL without @ops
@@ -208,6 +229,7 @@ struct paxos_consumer {
  * @lazy: see paxos_eager()
  * @holds: the group cannot be deleted alone
  * @from_now: begin after the end of the log when the group is started
+ * @level: the highest feature level of its former groups
  * @next: the next slot to look at
  * @applied: all slots up to here have been applied
  * @quorum: as told last, negative: never told
@@ -220,6 +242,9 @@ struct paxos_consumer {
  */
 struct paxos_handle {
 	struct paxos_group *group;
+	struct list_head all;
+	bool gone;
+	u8 self;
 	const struct paxos_handle_ops *ops;
 	void *context;
 	struct workqueue_struct *queue;
@@ -238,6 +263,7 @@ struct paxos_handle {
 	bool lazy;
 	bool holds;
 	bool from_now;
+	u8 level;
 	u64 next;
 	u64 applied;
 	s8 quorum;
@@ -275,20 +301,38 @@ struct paxos_consumers {
 /* apply.c: group locked */
 bool paxos_handles_eager(const struct paxos_group *group);
 void paxos_handles_watch(struct paxos_group *group);
+void paxos_handles_deliver(struct paxos_group *group, u64 slot);
 /* apply.c */
 void paxos_apply_work(struct work_struct *work);
 
 /* handle.c: group locked */
 void paxos_handles_started(struct paxos_group *group);
+bool paxos_handles_room(const struct paxos_group *group);
+void paxos_handle_enter(struct paxos_handle *handle, u64 first);
 /* handle.c: for the caller's own handle, locked or not */
 int paxos_handle_begin(struct paxos_handle *handle);
 void paxos_handle_put(struct paxos_handle *handle);
+
+/* reattach.c: all open handles */
+extern struct mutex paxos_handles_mutex;
+extern struct list_head paxos_handles;
+/* reattach.c: any context but hard irq */
+struct paxos_group *paxos_handle_lock(struct paxos_handle *handle)
+	__acquires(&handle->group->lock);
+/* reattach.c: group locked */
+void paxos_handles_detach(struct paxos_group *group, bool returns);
+bool paxos_consumer_verify(struct paxos_consumer *consumer);
+/* reattach.c: process context */
+void paxos_handles_added(struct paxos_group *group);
+void paxos_handles_abandon(const struct net *net);
+void paxos_reattach_work(struct work_struct *work);
 
 /* query.c: group locked */
 bool paxos_asked(struct paxos_core *core, struct paxos_asker *asker, u64 topic,
 		 const void *bytes, u32 len);
 /* query.c: process context */
 void paxos_queries_init(struct paxos_handle *handle);
+void paxos_queries_flush(struct paxos_handle *handle);
 
 /* api.c: group locked */
 bool paxos_handle_halted(const struct paxos_handle *handle, bool vital);

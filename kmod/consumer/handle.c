@@ -82,7 +82,7 @@ static struct paxos_handle *handle_new(const struct paxos_handle_ops *ops,
 	handle->quorum = -1;
 	INIT_LIST_HEAD(&handle->node);
 	INIT_LIST_HEAD(&handle->requests);
-	INIT_WORK(&handle->work, paxos_apply_work);
+	INIT_WORK(&handle->work, ops ? paxos_apply_work : paxos_reattach_work);
 	init_waitqueue_head(&handle->wait);
 	refcount_set(&handle->refs, 1);
 	init_completion(&handle->idle);
@@ -101,7 +101,7 @@ static struct paxos_handle *handle_new(const struct paxos_handle_ops *ops,
 	return NULL;
 }
 
-static bool has_room(const struct paxos_group *group)
+bool paxos_handles_room(const struct paxos_group *group)
 {
 	const struct list_head *node;
 	unsigned int count = 0;
@@ -111,30 +111,42 @@ static bool has_room(const struct paxos_group *group)
 	return count < PAXOS_NL_CONSUMERS_MAX;
 }
 
-/* If its group is alive, add @handle to it: from then on it gets callbacks. */
+/* From now on @handle gets callbacks from its group, which is locked. */
+void paxos_handle_enter(struct paxos_handle *handle, u64 first)
+{
+	struct paxos_group *group = handle->group;
+
+	lockdep_assert_held(&group->lock);
+	WRITE_ONCE(handle->self, group->core.settings.self);
+	if (!handle->ops)
+		return;
+	/* Records that are being restored were chosen before. */
+	handle->from_now = !first && group->core.state == PAXOS_RESTORING;
+	handle->next = first ?: group->core.commit + 1;
+	handle->applied = handle->next - 1;
+	list_add_tail(&handle->node, &group->consumer.handles);
+	paxos_consumer_enter(&handle->consumer, group);
+	queue_work(handle->queue, &handle->work);
+}
+
+/* If its group is alive, add @handle to it. */
 static int handle_join(struct paxos_handle *handle, u64 first)
 {
 	struct paxos_group *group = handle->group;
 	int err = 0;
 
+	mutex_lock(&paxos_handles_mutex);
 	paxos_group_lock(group);
 	if (group->dead) {
 		err = -ENOENT;
-	} else if (handle->ops && !has_room(group)) {
+	} else if (handle->ops && !paxos_handles_room(group)) {
 		err = -ENOSPC;
 	} else {
-		/* Records that are being restored were chosen before. */
-		handle->from_now = !first && group->core.state ==
-				   PAXOS_RESTORING;
-		handle->next = first ?: group->core.commit + 1;
-		handle->applied = handle->next - 1;
-		if (handle->ops) {
-			list_add_tail(&handle->node, &group->consumer.handles);
-			paxos_consumer_enter(&handle->consumer, group);
-			queue_work(handle->queue, &handle->work);
-		}
+		list_add_tail(&handle->all, &paxos_handles);
+		paxos_handle_enter(handle, first);
 	}
 	paxos_group_unlock(group);
+	mutex_unlock(&paxos_handles_mutex);
 	return err;
 }
 
@@ -207,13 +219,15 @@ EXPORT_SYMBOL_GPL(paxos_open);
 
 /*
  * Keep @handle until paxos_handle_put(), even if it is closed meanwhile.
- * -ESHUTDOWN: it is being closed. Group locked.
+ * -ESHUTDOWN: it is being closed; -EUNATCH: it waits for its group to return. Group locked.
  */
 int paxos_handle_begin(struct paxos_handle *handle)
 {
 	lockdep_assert_held(&handle->group->lock);
 	if (handle->closing)
 		return -ESHUTDOWN;
+	if (unlikely(handle->group->dead) && !paxos_gone(handle))
+		return -EUNATCH;
 	refcount_inc(&handle->refs);
 	return 0;
 }
@@ -243,7 +257,7 @@ static void handle_hold(struct paxos_handle *handle, bool hold)
  */
 void paxos_hold(struct paxos_handle *handle, bool hold)
 {
-	paxos_group_lock(handle->group);
+	paxos_handle_lock(handle);
 	if (!handle->closing)
 		handle_hold(handle, hold);
 	paxos_group_unlock(handle->group);
@@ -267,7 +281,7 @@ static void handle_reserve(struct paxos_handle *handle, bool reserve)
  */
 void paxos_reserve(struct paxos_handle *handle, bool reserve)
 {
-	paxos_group_lock(handle->group);
+	paxos_handle_lock(handle);
 	if (!handle->closing)
 		handle_reserve(handle, reserve);
 	paxos_group_unlock(handle->group);
@@ -287,10 +301,10 @@ EXPORT_SYMBOL_GPL(paxos_reserve);
  */
 void paxos_shut(struct paxos_handle *handle)
 {
-	struct paxos_group *group = handle->group;
 	struct paxos_request *request, *next;
+	struct paxos_group *group;
 
-	paxos_group_lock(group);
+	group = paxos_handle_lock(handle);
 	handle_hold(handle, false);
 	handle_reserve(handle, false);
 	if (!handle->closing) {
@@ -319,9 +333,10 @@ EXPORT_SYMBOL_GPL(paxos_shut);
  */
 void paxos_close(struct paxos_handle *handle)
 {
-	struct paxos_group *group = handle->group;
-
 	paxos_shut(handle);
+	mutex_lock(&paxos_handles_mutex);
+	list_del(&handle->all);
+	mutex_unlock(&paxos_handles_mutex);
 	paxos_handle_put(handle);
 	wait_for_completion(&handle->idle);
 	if (handle->ops) {
@@ -331,7 +346,7 @@ void paxos_close(struct paxos_handle *handle)
 	cancel_work_sync(&handle->work);
 	if (handle->ops)
 		paxos_consumer_close(&handle->consumer);
-	paxos_group_put(group);
+	paxos_group_put(handle->group);
 	handle_free(handle);
 	module_put(THIS_MODULE);
 }

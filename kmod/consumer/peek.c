@@ -15,10 +15,10 @@
  */
 u64 paxos_chosen(struct paxos_handle *handle)
 {
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 	u64 commit;
 
-	paxos_group_lock(group);
+	group = paxos_handle_lock(handle);
 	commit = group->core.commit;
 	paxos_group_unlock(group);
 	return commit;
@@ -47,7 +47,7 @@ static int peek(struct paxos_handle *handle, u64 *slot, u64 end, void *bytes, u3
 	u64 at = max(*slot, handle->applied + 1);
 
 	if (handle->closing || group->dead || group->divergence.halted ||
-	    at < core->log.first)
+	    handle->consumer.former.slot || at < core->log.first)
 		return -ESTALE;
 	for (; at <= end; at++) {
 		if (at <= core->commit &&
@@ -82,7 +82,7 @@ int paxos_peek(struct paxos_handle *handle, u64 *slot, void *bytes, u32 size)
 {
 	int len;
 
-	paxos_group_lock(handle->group);
+	paxos_handle_lock(handle);
 	len = peek(handle, slot, peek_end(handle), bytes, size);
 	paxos_group_unlock(handle->group);
 	return len < 0 ? -ENODATA : len;
@@ -105,10 +105,10 @@ EXPORT_SYMBOL_GPL(paxos_peek);
  */
 int paxos_peek_proposed(struct paxos_handle *handle, u64 *slot, void *bytes, u32 size)
 {
-	const struct paxos_core *core = &handle->group->core;
+	const struct paxos_core *core;
 	int len = -ESTALE;
 
-	paxos_group_lock(handle->group);
+	core = &paxos_handle_lock(handle)->core;
 	if (core->role == PAXOS_LEADER && (!handle->busy || paxos_now() < handle->busy + STUCK_US))
 		len = peek(handle, slot, core->next_slot - 1, bytes, size);
 	paxos_group_unlock(handle->group);

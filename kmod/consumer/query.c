@@ -69,7 +69,7 @@ static void queries_answer(struct work_struct *work)
 	while ((query = list_first_entry_or_null(&handle->queries, struct queued_query, node))) {
 		list_del(&query->node);
 		handle->n_queries--;
-		if (!handle->closing && !handle->stopped) {
+		if (!handle->closing && !handle->stopped && !group->dead) {
 			paxos_group_unlock(group);
 			cond_resched();
 			answer = 0;
@@ -85,6 +85,13 @@ static void queries_answer(struct work_struct *work)
 	}
 	paxos_group_unlock(group);
 	memalloc_noio_restore(noio);
+}
+
+/* The group of @handle is dead. On return, no query of it is left or being answered. */
+void paxos_queries_flush(struct paxos_handle *handle)
+{
+	cancel_work_sync(&handle->answer);
+	queries_answer(&handle->answer);
 }
 
 /* For a handle with ops. Once that is closing, nothing is queued, and the work frees the rest. */
@@ -117,12 +124,12 @@ int paxos_query(struct paxos_handle *handle, struct paxos_query *query, const vo
 		u32 len, u32 timeout_ms, bool vital)
 {
 	struct paxos_request *request = &query->request;
-	struct paxos_group *group = handle->group;
+	struct paxos_group *group;
 	int err;
 
 	request->handle = handle;
 	request->vital = vital;
-	paxos_group_lock(group);
+	group = paxos_handle_lock(handle);
 	err = paxos_handle_halted(handle, vital) ? -EBADMSG : paxos_handle_begin(handle);
 	if (!err) {
 		list_add_tail(&request->mine, &handle->requests);
@@ -152,7 +159,7 @@ u64 paxos_reign(struct paxos_handle *handle)
 {
 	u64 reign;
 
-	paxos_group_lock(handle->group);
+	paxos_handle_lock(handle);
 	reign = paxos_core_reign(&handle->group->core);
 	paxos_group_unlock(handle->group);
 	return reign;

@@ -75,7 +75,7 @@ void paxos_deliver(struct paxos_core *core, u64 slot,
 	}
 	if (unlikely(group->divergence.halted))
 		return;
-	paxos_handles_kick(group);
+	paxos_handles_deliver(group, slot);
 	/* What a replay delivers was already told before the restart. */
 	if (core->state == PAXOS_RUNNING)
 		paxos_notify_chosen(group, slot);

@@ -375,6 +375,8 @@ int paxos_group_add(struct net *net, struct paxos_group_config *config,
 	noio = memalloc_noio_save();
 	err = group_enter(groups, group, extack);
 	memalloc_noio_restore(noio);
+	if (!err)
+		paxos_handles_added(group);
 	mutex_unlock(&groups->mutex);
 	if (err) {
 		paxos_core_destroy(&group->core);
@@ -398,19 +400,23 @@ int paxos_group_add(struct net *net, struct paxos_group_config *config,
  * here, so none outlives its group.
  *
  * Without @force, it returns false if a subsystem holds the group. Whoever holds it
- * too late finds it dead.
+ * too late finds it dead. If it @returns, its handles wait for the next group of its id.
  */
-static bool group_kill(struct paxos_net *groups, struct paxos_group *group, bool force)
+static bool group_kill(struct paxos_net *groups, struct paxos_group *group, bool force,
+		       bool returns)
 {
 	lockdep_assert_held(&groups->mutex);
+	mutex_lock(&paxos_handles_mutex);
 	paxos_group_lock(group);
 	if (group->consumer.held && !force) {
 		paxos_group_unlock(group);
+		mutex_unlock(&paxos_handles_mutex);
 		return false;
 	}
 	xa_erase(&groups->groups, group->id);
 	groups->count--;
 	WRITE_ONCE(groups->generation, groups->generation + 1);
+	paxos_handles_detach(group, returns);
 	paxos_persist_end(group);
 	paxos_consumers_alone(group, -ESHUTDOWN);
 	paxos_core_stop(&group->core, paxos_now());
@@ -418,6 +424,7 @@ static bool group_kill(struct paxos_net *groups, struct paxos_group *group, bool
 	paxos_notify_plain(group, PAXOS_NL_EVENT_GROUP_DELETED);
 	paxos_handles_kick(group);
 	paxos_group_unlock(group);
+	mutex_unlock(&paxos_handles_mutex);
 
 	rcu_assign_pointer(group->transport.sock, NULL);
 	rcu_assign_sk_user_data(group->transport.socket->sk, NULL);
@@ -471,7 +478,7 @@ static void group_reap(struct paxos_group *group)
  * -ENOENT: another caller has deleted the group already; -EBUSY: a kernel
  * subsystem needs it.
  */
-int paxos_group_del(struct paxos_group *group)
+int paxos_group_del(struct paxos_group *group, bool returns)
 {
 	struct paxos_net *groups = paxos_net(group->net);
 
@@ -480,7 +487,7 @@ int paxos_group_del(struct paxos_group *group)
 		mutex_unlock(&groups->mutex);
 		return -ENOENT;
 	}
-	if (!group_kill(groups, group, false)) {
+	if (!group_kill(groups, group, false, returns)) {
 		mutex_unlock(&groups->mutex);
 		return -EBUSY;
 	}
@@ -491,16 +498,18 @@ int paxos_group_del(struct paxos_group *group)
 }
 
 /* Kill all groups of a namespace; reap them after a grace period. */
-void paxos_groups_kill(struct paxos_net *groups)
+void paxos_groups_kill(struct net *net)
 {
+	struct paxos_net *groups = paxos_net(net);
 	struct paxos_group *group;
 	unsigned long id;
 
 	mutex_lock(&groups->mutex);
 	xa_for_each(&groups->groups, id, group) {
-		group_kill(groups, group, true);
+		group_kill(groups, group, true, false);
 		list_add(&group->node, &groups->doomed);
 	}
+	paxos_handles_abandon(net);
 	mutex_unlock(&groups->mutex);
 }
 

@@ -26,9 +26,9 @@
  * (snapshot.c), set the addresses of a new configuration (membership.c), and
  * connect a socket to the member that sends the most (demux.c).
  *
- * Locks, outermost first: paxos_net.mutex; paxos_netlink.shown.mutex;
- * paxos_group.lock; the lock of paxos_netlink.notices. The IP output path is
- * called without the spinlocks.
+ * Locks, outermost first: paxos_net.mutex; paxos_handles_mutex or
+ * paxos_netlink.shown.mutex; paxos_group.lock; that of a dead group; the lock of
+ * paxos_netlink.notices. The IP output path is called without the spinlocks.
  */
 
 #include <linux/jump_label_ratelimit.h>
@@ -209,8 +209,8 @@ struct paxos_group *paxos_group_get(const struct net *net, u32 id);
 void paxos_group_put(struct paxos_group *group);
 int paxos_group_add(struct net *net, struct paxos_group_config *config,
 		    struct netlink_ext_ack *extack);
-int paxos_group_del(struct paxos_group *group);
-void paxos_groups_kill(struct paxos_net *groups);
+int paxos_group_del(struct paxos_group *group, bool returns);
+void paxos_groups_kill(struct net *net);
 void paxos_groups_reap(struct paxos_net *groups);
 /* group.c: any context but hard irq */
 void paxos_group_lock(struct paxos_group *group)

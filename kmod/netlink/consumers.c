@@ -454,7 +454,8 @@ static int views_begin(struct paxos_group *group, struct genl_info *info)
 					 consumer->ops->name);
 			return -EBUSY;
 		}
-		if (consumer->feeding.wants || *consumer->next < core->log.first) {
+		if (consumer->feeding.wants || consumer->former.slot ||
+		    *consumer->next < core->log.first) {
 			PAXOS_REFUSE_FMT(info->extack, "%s is behind",
 					 consumer->ops->name);
 			return -EAGAIN;

@@ -105,8 +105,12 @@ static int group_add(struct sk_buff *skb, struct genl_info *info)
 
 static int group_del(struct sk_buff *skb, struct genl_info *info)
 {
-	int err = paxos_group_del(info->user_ptr[0]);
+	const struct nlattr *cluster = info->attrs[PAXOS_A_CLUSTER];
+	struct paxos_group *group = info->user_ptr[0];
+	int err;
 
+	err = paxos_group_del(group, cluster && !memcmp(nla_data(cluster), group->cluster,
+							sizeof(group->cluster)));
 	if (err == -EBUSY)
 		GENL_SET_ERR_MSG(info,
 				 "this host is armed: first close its volumes and unmount its shared filesystems");
@@ -258,7 +262,7 @@ static const struct genl_ops family_ops[] = {
 		.doit = group_add,
 	},
 	ADMIN_OP(PAXOS_CMD_GROUP_SET, paxos_group_set_policy, paxos_nl_group_set),
-	ADMIN_OP(PAXOS_CMD_GROUP_DEL, paxos_group_policy, group_del),
+	ADMIN_OP(PAXOS_CMD_GROUP_DEL, paxos_group_del_policy, group_del),
 	{
 		.cmd = PAXOS_CMD_GROUP_GET,
 		.internal_flags = NEEDS_GROUP,

@@ -271,6 +271,7 @@ size_t paxos_chosen_size(const struct paxos_group *group, u64 slot);
 
 /* policy.c: the attributes of each command; uapi/paxos.yaml says the same. */
 extern const struct nla_policy paxos_group_policy[PAXOS_A_GROUP + 1];
+extern const struct nla_policy paxos_group_del_policy[PAXOS_A_CLUSTER + 1];
 extern const struct nla_policy paxos_group_add_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_group_set_policy[PAXOS_A_MAX + 1];
 extern const struct nla_policy paxos_propose_policy[PAXOS_A_MAX + 1];

@@ -89,6 +89,11 @@ const struct nla_policy paxos_group_policy[PAXOS_A_GROUP + 1] = {
 	[PAXOS_A_GROUP] = POLICY_GROUP,
 };
 
+const struct nla_policy paxos_group_del_policy[PAXOS_A_CLUSTER + 1] = {
+	[PAXOS_A_GROUP] = POLICY_GROUP,
+	[PAXOS_A_CLUSTER] = NLA_POLICY_EXACT_LEN(PAXOS_CLUSTER_SIZE),
+};
+
 const struct nla_policy paxos_group_add_policy[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_GROUP] = POLICY_GROUP,
 	[PAXOS_A_CLUSTER] = NLA_POLICY_EXACT_LEN(PAXOS_CLUSTER_SIZE),

@@ -217,6 +217,7 @@ static const struct command paxos_commands[] = {
 	} },
 	{ "group-del", PAXOS_CMD_GROUP_DEL, DO, {
 		PAXOS_A_GROUP,
+		PAXOS_A_CLUSTER,
 	} },
 	{ "group-get", PAXOS_CMD_GROUP_GET, DO | DUMP | ANSWERS, {
 		PAXOS_A_GROUP,

@@ -75,7 +75,9 @@
  *	-EADDRINUSE: from binding the socket.
  *
  * PAXOS_CMD_GROUP_DEL (admin): PAXOS_A_GROUP. Requests under way end. -EBUSY: a
- *	kernel subsystem needs the group, as for this host's lease.
+ *	kernel subsystem needs the group, as for this host's lease. Optional:
+ *	PAXOS_A_CLUSTER, for which the group will be added again. If that is its
+ *	present one, kernel subsystems wait for the new group, and are not stopped.
  *
  * PAXOS_CMD_GROUP_GET: with PAXOS_A_GROUP, that group; as a dump, all groups of
  *	this network namespace. Answers with what GROUP_ADD took, except the

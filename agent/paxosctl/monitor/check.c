@@ -102,7 +102,7 @@ static bool is_wrong(const struct group_view *view, char text[TEXT_SIZE])
 			 "this member does not take part" :
 			 "no leader is known here");
 	else if (state->missing[0])
-		snprintf(text, TEXT_SIZE, "no snapshots: '%s' is not loaded",
+		snprintf(text, TEXT_SIZE, "no snapshots: '%s' does not have the group open",
 			 state->missing);
 	else if (state->has[PAXOS_A_UNSAVED])
 		snprintf(text, TEXT_SIZE,

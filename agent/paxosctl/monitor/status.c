@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <sodium.h>
 #include <string.h>
+#include <unistd.h>
 #include "encryption.h"
 #include "paxosctl/cli/names.h"
 #include "paxosctl/cli/subcommands.h"
@@ -243,6 +244,20 @@ static void print_consumers(const struct group_state *state)
 	table_print(&table, "  ");
 }
 
+/* If its module is loaded, the consumer was stopped, and modprobe alone would do nothing. */
+static void print_missing(const char *name)
+{
+	char path[64];
+
+	snprintf(path, sizeof(path), "/sys/module/paxos_%s", name);
+	print("  '%s' does not have the group open, so there are no more snapshots: ", name);
+	if (access(path, F_OK))
+		print("load its module (modprobe paxos_%s)", name);
+	else
+		print("reload its module (rmmod paxos_%s && modprobe paxos_%s)", name, name);
+	print(", or see the agent's log\n");
+}
+
 /* The agent's log: its size, what it lacks, and what will be deleted. */
 static void print_space(const struct group_state *state)
 {
@@ -258,8 +273,7 @@ static void print_space(const struct group_state *state)
 	if (state->has[PAXOS_A_UNSAVED])
 		print("  it cannot be trimmed: no newer snapshot of the kernel subsystems can be taken, see the agent's log\n");
 	if (state->missing[0])
-		print("  '%s' does not have the group open, so there are no more snapshots: load its module (modprobe paxos_%s), or see the agent's log\n",
-		      state->missing, state->missing);
+		print_missing(state->missing);
 	if (state->has[PAXOS_A_SPACE_HELD])
 		print("  log: when it is full, slots up to %" PRIu64
 		      " will be deleted: member %" PRIu64

@@ -43,6 +43,8 @@ int group_links(struct netlink *netlink, const struct config *config);
 int group_hint(struct netlink *netlink, uint32_t group, uint8_t id,
 	       const union address *address);
 int group_del(struct netlink *netlink, uint32_t group);
+/* It will be added again from @config. If the cluster stays the same, its consumers wait. */
+int group_del_temporarily(struct netlink *netlink, const struct config *config);
 /*
  * Does the group that exists differ from the configuration? 1: yes, and
  * @difference says what. Only a @founder's file must match the first members.

@@ -53,7 +53,7 @@ static int copy_undo(const struct group_state *state)
 	if ((sync && state_write(&storage.state, HEARD_RESUMED, "", 0)) || heard_forget())
 		return say_failed("%s: cannot write: %s", config->state_directory, strerror(errno));
 	/* Without a log, the group has the only copy of the votes. */
-	if (!state->instance || !sync || !group_del(&netlinks.attached, config->group))
+	if (!state->instance || !sync || !group_del_temporarily(&netlinks.attached, config))
 		return 0;
 	return say_failed("cannot delete group %u: %s", config->group, netlinks.attached.error);
 }

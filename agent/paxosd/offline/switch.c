@@ -148,7 +148,7 @@ int switch_open(void)
 int switch_drop_group(void)
 {
 	struct netlink netlink = { 0 };
-	const int error = netlink_open(&netlink) ?: group_del(&netlink, process.config.group);
+	const int error = netlink_open(&netlink) ?: group_del_temporarily(&netlink, &process.config);
 
 	if (error && error != -ENOENT)
 		say_error("cannot delete group %u in the kernel: %s", process.config.group, netlink.error);

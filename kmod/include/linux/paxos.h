@@ -26,6 +26,8 @@
  *   Then stop() is called, every call returns -ESHUTDOWN, and paxos_close()
  *   must still be called. A handle does not keep the namespace alive. After
  *   paxos_hold() a person can no longer delete the group alone.
+ * - A handle stays valid when its member starts over in the same cluster. Meanwhile,
+ *   proposals and reads fail with -EUNATCH. See api.md.
  *
  * Agents do wait for memory, in their system calls and in their file systems.
  * With durability sync every vote needs the agent, so write-back must not wait
@@ -131,7 +133,8 @@ struct paxos_query {
  *        with -ESHUTDOWN: the group was deleted; with -ESTALE: this kernel no
  *        longer holds the next slot to apply, and the agent has neither the
  *        values in its log nor, for a consumer with @snapshot_load, a snapshot;
- *        or with the error of @snapshot_load
+ *        with -EBADMSG: the member has started over from a wrong log, and there
+ *        is no @snapshot_load; or with the error of @snapshot_load
  * @snapshot_begin: everything up to @slot is applied, and nothing after it: pin
  *        a view of that state in *@view. Be quick, because apply() waits.
  *        Return 0, or an error: then no consumer's state is saved
@@ -162,6 +165,8 @@ struct paxos_query {
  *        may be called, also twice, but only the leader's result is used. Set the low
  *        PAXOS_ANSWER_BITS of *@answer, and return the last slot that was applied;
  *        or return 0 to say what a leader without this consumer does
+ * @reopens: when the member starts over, call @stop as if the group were deleted.
+ *        The consumer then opens the new group itself
  *
  * All but @name and @apply may be NULL. They are called in process context, one
  * at a time, and may sleep. A callback that does not return holds up the other
@@ -173,7 +178,8 @@ struct paxos_query {
  * A consumer has the
  * first three snapshot operations or none of them. @snapshot_load is called
  * when this kernel no longer holds the slots that the consumer needs: at the
- * first slot to apply, or whenever the consumer has fallen that far behind.
+ * first slot to apply, or whenever the consumer has fallen that far behind. It
+ * may also be called after the member has started over, even with an earlier slot.
  * Snapshots exist only in groups with durability sync.
  */
 struct paxos_handle_ops {
@@ -192,6 +198,7 @@ struct paxos_handle_ops {
 	u64 (*digest)(void *context);
 	u32 digest_version;
 	u64 (*answer)(void *context, const void *bytes, u32 len, u64 *answer);
+	bool reopens;
 };
 
 struct paxos_handle *paxos_open(struct net *net, u32 group, u64 first,
@@ -226,6 +233,7 @@ void paxos_eager(struct paxos_handle *handle, bool eager);
 void paxos_distance(struct paxos_handle *handle, u32 *us, u32 *bytes);
 bool paxos_leads(struct paxos_handle *handle);
 bool paxos_halted(struct paxos_handle *handle);
+u8 paxos_self(struct paxos_handle *handle);
 u8 paxos_level(struct paxos_handle *handle);
 bool paxos_gone(struct paxos_handle *handle);
 int paxos_snapshot_write(struct paxos_snapshot *snapshot, const void *bytes,

@@ -185,6 +185,7 @@ static struct paxos_handle_ops replica_ops __ro_after_init = {
 	.digest = replica_digest,
 	.digest_version = KV_DIGEST_VERSION,
 	.answer = kv_reign_answer,
+	.reopens = true,
 };
 
 void __init kv_replicas_init(const struct kv_events *events)

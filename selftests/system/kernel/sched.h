@@ -65,6 +65,7 @@ struct mutex {
 #define spin_lock_init(lock)		((void)((lock)->held = false))
 #define spin_lock(lock)			((void)WARN_ON_ONCE(xchg(&(lock)->held, true)), local_bh_disable())
 #define spin_unlock(lock)		((void)WARN_ON_ONCE(!xchg(&(lock)->held, false)), local_bh_enable())
+#define spin_lock_nested(lock, depth)	spin_lock(lock)
 #define spin_lock_bh(lock)		(local_bh_disable(), spin_lock(lock))
 #define spin_unlock_bh(lock)		(spin_unlock(lock), local_bh_enable())
 #define seqlock_init			spin_lock_init
