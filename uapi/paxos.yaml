@@ -12,7 +12,7 @@ uapi-header: linux/paxos.h
 c-family-name: paxos-genl-name
 c-version-name: paxos-genl-version
 max-by-define: true
-kernel-policy: per-op
+kernel-policy: split
 version: 1
 
 doc: >-
@@ -817,10 +817,11 @@ attribute-sets:
       -
         name: address
         type: binary
-        doc: 4 or 16 bytes in network order.
+        doc: >-
+          4 or 16 bytes in network order.
+          At most 16 bytes.
         checks:
           min-len: 4
-          max-len: 16
       -
         name: port
         type: u16
@@ -1028,8 +1029,7 @@ attribute-sets:
       -
         name: value
         type: binary
-        checks:
-          max-len: nl-value-max
+        doc: At most nl-value-max bytes.
   -
     name: counter
     name-prefix: paxos-a-counter-

@@ -11,7 +11,7 @@ uapi-header: linux/paxos_kv.h
 c-family-name: paxos-kv-genl-name
 c-version-name: paxos-kv-genl-version
 max-by-define: true
-kernel-policy: per-op
+kernel-policy: split
 version: 1
 
 doc: >-
@@ -291,8 +291,7 @@ attribute-sets:
       -
         name: key
         type: binary
-        checks:
-          max-len: long-key-max
+        doc: At most long-key-max bytes.
       -
         name: exact
         type: u8
@@ -328,9 +327,9 @@ attribute-sets:
       -
         name: after
         type: binary
-        doc: Only keys after this one.
-        checks:
-          max-len: long-key-max
+        doc: >-
+          Only keys after this one.
+          At most long-key-max bytes.
       -
         name: armed
         type: u8
@@ -355,8 +354,7 @@ attribute-sets:
         doc: >-
           Only keys below this one, and then key is where they begin, not their
           prefix. If it is empty, there is no end.
-        checks:
-          max-len: 4353
+          At most 4353 bytes.
       -
         name: show
         type: u8
@@ -421,9 +419,9 @@ attribute-sets:
       -
         name: unless
         type: binary
-        doc: Pass over a key if another exists that has this in place of the prefix.
-        checks:
-          max-len: long-key-max
+        doc: >-
+          Pass over a key if another exists that has this in place of the prefix.
+          At most long-key-max bytes.
       -
         name: held
         type: binary
@@ -538,8 +536,7 @@ attribute-sets:
       -
         name: key
         type: binary
-        checks:
-          max-len: long-key-max
+        doc: At most long-key-max bytes.
       -
         name: value
         type: binary
@@ -622,8 +619,7 @@ attribute-sets:
       -
         name: key
         type: binary
-        checks:
-          max-len: key-max
+        doc: At most key-max bytes.
       -
         name: write
         type: u8

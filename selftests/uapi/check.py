@@ -107,6 +107,7 @@ class Spec:
     def __init__(self, text):
         self.spec = spec = yaml.safe_load(text)
         self.without_subsets()
+        self.with_lengths()
         family = spec["name"]
         self.consts, self.enums, self.sets = {}, {}, {}
         for entry in spec["definitions"]:
@@ -129,6 +130,15 @@ class Spec:
         self.commands = self.members(operations["list"], self.prefix, 1)
         self.operations = {c_name(self.prefix, o["name"]): o
                            for o in operations["list"]}
+
+    def with_lengths(self) -> None:
+        """ynl-gen-c of Linux 6.12 refuses max-len for a binary, so its doc has that limit."""
+        for group in self.spec["attribute-sets"]:
+            for attr in group["attributes"]:
+                match = re.search(r"At most (\S+) bytes\.$", attr.get("doc", ""))
+                if match and attr["type"] == "binary":
+                    limit = int(match[1]) if match[1].isdigit() else match[1]
+                    attr.setdefault("checks", {})["max-len"] = limit
 
     def without_subsets(self):
         """A subset has no numbers of its own: put the whole set in its place."""
@@ -537,6 +547,7 @@ MUTATIONS = (
     (SPEC, r"(name: q2\n\s+type: )u8", r"\1u16", "PAXOS_A_Q2"),
     (SPEC, r"(name: q1\n[^-]*?max: )64", r"\g<1>32", "PAXOS_A_Q1"),
     (SPEC, r"(name: window\n[^-]*?min: )16", r"\g<1>8", "PAXOS_A_WINDOW"),
+    (SPEC, r"At most 16 bytes", "At most 20 bytes", "PAXOS_A_MEMBER_ADDRESS"),
     (SPEC, r"exact-len: key-size", "exact-len: 32", "PAXOS_A_KEY"),
     (SPEC, r"(name: port\n\s+type: u16\n)\s+byte-order: big-endian\n", r"\1",
      "PAXOS_A_MEMBER_PORT"),
