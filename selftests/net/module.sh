@@ -84,7 +84,26 @@ nothing_of_it_is_left_behind() {
 	on 1 paxosctl status | grep 'no group' >&2
 }
 
+# From the manual, but for the build.
+the_recipe_loads_it_and_has_a_value_chosen() {
+	local module
+	mkdir -p "$work/source/build"
+	module=${PAXOS_KO:-$(modinfo -n paxos)}
+	[[ $module == *.ko ]] || skip 'paxos.ko is compressed'
+	ln -s "$module" "$work/source/paxos.ko"
+	ln -s "$(type -P paxosctl)" "$work/source/build"
+	sed -n '/^make all module$/,/^```$/p' "$top/agent/docs/install.md" | sed '1d; $d' >"$work/recipe"
+	unload
+	# Other modules may still need some of them.
+	modinfo -F depends "$module" | tr , '\n' | xargs -rn 1 modprobe -qr || true
+	on 1 ip link set lo up
+	on 1 env -C "$work/source" bash -ex "$work/recipe" | tee "$work/said" >&2
+	grep 'slot [1-9]' "$work/said" >&2
+	log_of 1 | grep 'hello$' >&2
+}
+
 run_tests \
 	the_module_is_removed_under_its_agents_and_the_log_is_whole \
 	it_is_loaded_and_unloaded_again_and_again_under_traffic \
-	nothing_of_it_is_left_behind
+	nothing_of_it_is_left_behind \
+	the_recipe_loads_it_and_has_a_value_chosen
