@@ -1,66 +1,39 @@
 # SPDX-License-Identifier: GPL-2.0
-# For the kernel's own runner, whose tree need not know this one:
+# For kselftest, in a copy of this directory as tools/testing/selftests/paxos: see README.md.
 #
-#	cd linux/tools/testing/selftests
-#	make -C PAXOS/selftests/net KSELFTEST=$PWD install INSTALL_PATH=DIR/paxos
-#	make -s -C PAXOS/selftests/net KSELFTEST=$PWD COLLECTION=paxos \
-#		emit_tests >>DIR/kselftest-list.txt
-#	cp -r run_kselftest.sh kselftest DIR && DIR/run_kselftest.sh -c paxos
-#
-# rules.mk builds the same programs for scripts/vm.
-KSELFTEST ?= /lib/modules/$(shell uname -r)/source/tools/testing/selftests
-ROOT := $(realpath ../..)
-OUTPUT ?= $(ROOT)/build/kselftest
-$(shell mkdir -p $(OUTPUT))
+# PAXOS_SRC      the source tree of paxos, which builds the helpers and the test modules
+# KDIR           the kernel for those modules. Without its headers, tests that need them skip
+# PAXOS_MODULES  a tree in which they are already built
+# KSELFTEST      the kernel's tools/testing/selftests, if this directory is not in there
+KSELFTEST ?= ..
+PAXOS_SRC ?= $(realpath ../..)
+KDIR ?= /lib/modules/$(shell uname -r)/build
 
-# Those that are left out need the whole tree.
-TEST_PROGS := $(filter-out lib.sh address.sh chaos.sh fake.sh released_% volume%,$(wildcard *.sh))
-TEST_FILES := lib.sh counted.bash faults.bash device.bash hosts.bash reload.bash acknowledged.awk \
-	complaints.awk $(ROOT)/scripts/cluster $(ROOT)/selftests/lib/selftest.bash \
-	$(ROOT)/selftests/cluster/released
-TEST_GEN_FILES := burst flood glance herald logwrites nlsend nlfuzz notified journaled recorder kv_burst kv_recorder udplisten \
-	linearizable storing plocking
-TEST_GEN_FILES += kv_churn lending scoped application elect enter tape sealer wiretap worker outdated
-LOCAL_HDRS := enter.h genl.h recording.h family.h families.h nlfuzz.h seal.h
-TEST_FILES += consul.bash http installed.bash links.bash runbooks.awk
-TEST_FILES += $(ROOT)/agent/docs/operate.md $(ROOT)/agent/docs/upgrade.md $(ROOT)/agent/docs/security.md
-
-CFLAGS += -O2 -g -std=gnu2x -D_GNU_SOURCE -Wall -Wextra
-SEALING := $(addprefix $(OUTPUT)/,flood outdated sealer wiretap)
-$(SEALING): CFLAGS += $(addprefix -I$(ROOT)/,kmod/shim kmod uapi agent)
-$(SEALING): LDLIBS += -lsodium
-WAL := $(addprefix $(ROOT)/agent/paxosd/storage/wal/,wal.c segment.c read.c format.c index.c trim.c \
-	file.c zero.c summary.c)
-$(OUTPUT)/logwrites: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
-$(OUTPUT)/logwrites: LDLIBS += -lsodium -lisal
-HERALD := $(addprefix $(ROOT)/agent/,base/address.c base/config_lines.c base/config_table.c \
-	base/plain_text.c base/whole_file.c member/config.c member/config_grants.c member/config_keys.c \
-	member/config_names.c paxosd/peer/heartbeat.c)
-$(OUTPUT)/herald: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent -I$(ROOT)/agent/paxosd
-$(OUTPUT)/herald: LDLIBS += -lsodium
-DLM := $(wildcard $(ROOT)/agent/lib/*.c) $(addprefix $(ROOT)/agent/,resource/store.c base/say.c)
-PLOCK := $(wildcard $(ROOT)/agent/dlm/plock/*.c) $(addprefix $(ROOT)/selftests/agent/dlm/plock/,host.c doubt.c)
-$(OUTPUT)/storing $(OUTPUT)/plocking: CFLAGS += -I$(ROOT)/uapi -I$(ROOT)/agent
-NETLINK := $(addprefix $(OUTPUT)/,burst glance nlsend nlfuzz recorder kv_burst kv_churn kv_recorder lending scoped)
-$(NETLINK): CFLAGS += -I$(ROOT)/uapi
-$(NETLINK): LDLIBS += -lmnl
+# Those that are left out need the whole tree, or are long forms of others.
+TEST_PROGS := $(filter-out lib.sh address.sh chaos.sh fake.sh released_% volume% ynl.sh \
+	%_long.sh election_slow.sh endurance.sh,$(wildcard *.sh))
+TEST_FILES := lib.sh http $(wildcard *.bash *.awk)
+TEST_GEN_FILES := tree
 
 include $(KSELFTEST)/lib.mk
 
-$(NETLINK): genl.c
-$(OUTPUT)/recorder $(OUTPUT)/kv_recorder: recording.c
-$(OUTPUT)/nlfuzz: nlfuzz_message.c nlfuzz_answer.c nlfuzz_scope.c
-$(OUTPUT)/logwrites: $(WAL)
-$(OUTPUT)/herald: $(HERALD)
-$(OUTPUT)/linearizable: $(addprefix $(ROOT)/selftests/cluster/linearizability/,main.c history.c \
-		model.c search.c)
-	$(LINK.c) $^ -ljansson -o $@
-$(OUTPUT)/storing: $(ROOT)/selftests/agent/dlm/plock/storing.c $(DLM)
-	$(LINK.c) $^ -lmnl -o $@
-$(OUTPUT)/plocking: $(ROOT)/selftests/agent/dlm/plock/plocking.c $(DLM) $(PLOCK)
-	$(LINK.c) $^ -lmnl -lpthread -Wl,--wrap=store_txn -o $@
-$(OUTPUT)/application: application.c
-$(OUTPUT)/elect: $(ROOT)/agent/lib/examples/elect.c
-$(OUTPUT)/worker: worker.c
-$(OUTPUT)/application $(OUTPUT)/elect $(OUTPUT)/worker: $(wildcard $(ROOT)/agent/lib/*.c)
-	$(LINK.c) $(addprefix -I$(ROOT)/,uapi agent agent/lib) $(filter %.c,$^) -lmnl -o $@
+# The kernel's variables, such as O and CFLAGS, are not meant for that tree.
+PAXOS_MAKE := env -i PATH='$(PATH)' HOME='$(HOME)' make -s -j$(shell nproc) -C $(PAXOS_SRC)
+MODULES := $(or $(PAXOS_MODULES),$(if $(wildcard $(KDIR)/Makefile),$(PAXOS_SRC)))
+
+# What the tests need from outside this directory. lib.sh takes it for the source tree.
+.PHONY: $(OUTPUT)/tree
+$(OUTPUT)/tree:
+	@[ -e $(PAXOS_SRC)/selftests/net/rules.mk ] || { \
+		echo 'paxos: set PAXOS_SRC to the source tree of paxos' >&2; exit 1; }
+	rm -rf $@
+	$(PAXOS_MAKE) kselftest-programs DESTDIR=$(abspath $@)
+	cd $(PAXOS_SRC) && cp -r --parents scripts/cluster selftests/lib/selftest.bash \
+		selftests/cluster/released agent/docs/*.md $(abspath $@)
+ifeq ($(MODULES),)
+	@echo 'paxos: no kernel headers in $(KDIR), so tests that need a test module will skip' >&2
+else
+	$(if $(PAXOS_MODULES),,$(PAXOS_MAKE) test-modules KDIR=$(abspath $(KDIR)))
+	install -D -m 644 -t $@/modules $(MODULES)/kmod/samples/*.ko \
+		$(MODULES)/selftests/kmod/modules/*.ko
+endif

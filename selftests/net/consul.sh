@@ -89,7 +89,6 @@ has_dropped() { quietly_on 1 nft list table inet paxos_gateways | grep 'packets 
 the_firewall_rule_of_the_manual_admits_only_root() {
 	local page=$top/agent/docs/security.md
 	need nft
-	[ -e "$page" ] || page=$here/security.md
 	sed -n '/^table inet paxos_gateways/,/^}/p' "$page" | on 1 nft -f -
 	shows 1 status/leader 10.77
 	not has_dropped

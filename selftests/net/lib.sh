@@ -15,9 +15,11 @@ set -u
 umask 077	# keys
 here=$(cd "${BASH_SOURCE[1]%/*}" && pwd -P)
 top=$(cd "${BASH_SOURCE[0]%/*}/../.." && pwd -P)
+# Under kselftest, this has what the tests need of the source tree: see Makefile.
+[ ! -d "$here/tree" ] || top=$here/tree
 PATH=$top/build:$top/build/net:$here:$PATH:/usr/sbin:/sbin
 cluster=$top/scripts/cluster
-# Beside the tests where the kernel's runner installed them.
+# Beside the tests of the packages.
 [ -x "$cluster" ] || cluster=$here/cluster
 selftest=$top/selftests/lib/selftest.bash
 [ -e "$selftest" ] || selftest=$here/selftest.bash
@@ -408,6 +410,20 @@ mkfifo "$work/silence"	# for nap
 # undo COMMAND: at the end of the file, the last one first.
 undo() { echo "$*" >>"$work/undo"; }
 
+# Let modprobe find the test modules that kselftest has brought, also when the kernel runs it.
+offer_test_modules() {
+	local file name conf=/run/modprobe.d/paxos-selftests.conf
+	mkdir -p "${conf%/*}" || return
+	undo rm -f "$conf"
+	for file in "$top"/modules/*.ko; do
+		name=${file##*/} name=${name%.ko}
+		modinfo -F alias "$file" | sed "s/.*/alias & $name/"
+		echo "install $name modinfo -F depends $file | tr , ' ' | xargs -r modprobe -a &&" \
+			"insmod $file \$CMDLINE_OPTS"
+	done >"$conf"
+}
+[[ ! -d $top/modules || $EUID -ne 0 ]] || offer_test_modules
+
 # Whatever else a file is about, its members must hold the same log and state, and none
 # may have given its own up. One that breaks a memory sets DIVERGES.
 no_divergence() {
@@ -517,6 +533,7 @@ run_one() {
 	0) echo "ok $number $name${counts:+ $counts}" ;;
 	"$SKIP")
 		echo "ok $number $name # SKIP $(cat "$work/skip")"
+		skipped=$((skipped + 1))
 		;;
 	*)
 		autopsy
@@ -535,7 +552,7 @@ must_fail() { false; true; }
 
 # run_tests FUNCTION...: each a test, in this order.
 run_tests() {
-	local name number=0 failed=0
+	local name number=0 failed=0 skipped=0
 	trap end_file EXIT
 	trap 'exit 130' INT
 	trap 'exit 143' TERM HUP
@@ -550,6 +567,7 @@ run_tests() {
 		exit $SKIP
 	fi
 	need_programs || exit
+	need_test_modules || exit
 	counts	# of the whole file
 	run_one must_fail 0 >"$work/failure"
 	if [ $failed -ne 1 ]; then
@@ -563,6 +581,7 @@ run_tests() {
 		# Not in a condition: that would take effect from `set -e`.
 		run_one "$name" $number
 	done
+	[ $skipped -lt $# ] || exit $SKIP
 	[ $failed -eq 0 ]
 	exit
 }
@@ -574,4 +593,15 @@ need_programs() {
 		echo "1..0 # SKIP no $program"
 		return $SKIP
 	done
+}
+
+# The tests of a file build on each other, so it cannot go on without a module that it loads.
+need_test_modules() {
+	local module names='sample|optional|counte[dr]|tickets|views|gate|kv_user|kv_lock|corrupt|fragmented'
+	while read -r module; do
+		modprobe -qn "$module" && continue
+		echo "1..0 # SKIP no test module $module"
+		return $SKIP
+	done < <(sed -nE -e 's/need_counted/need_module paxos_counted/' \
+		-e "s/.*(need_module|modprobe) (paxos_($names))\b.*/\2/p" "$0" | sort -u)
 }

@@ -73,7 +73,18 @@ $(B)/net/consul_recorder: $(call fast,$(addprefix selftests/net/,genl recording 
 	$(addprefix chaos/clients/,consul_recorder consul_query consul_call base64 loopback)))
 	$(call link,-ljansson -lsodium -lmnl)
 
-.PHONY: chaos-programs
+# For the Makefile of this directory. The tests there run the installed paxosctl, not a stand-in.
+KSELFTEST_PROGRAMS := $(NET_HELPERS) $(NET_APPLICATIONS) $(addprefix $(B)/net/,linearizable \
+	fencing fencing_held persist storing plocking posix entries http_transcript zookeeper_transcript)
+kselftest-programs: $(KSELFTEST_PROGRAMS)
+	install -D -t $(DESTDIR)/build/net $^
+test-modules: module
+	for dir in kmod/samples selftests/kmod/modules; do \
+		$(MAKE) -C $(KDIR) M=$(CURDIR)/$$dir PAXOS_SRC=$(CURDIR) \
+			KBUILD_EXTRA_SYMBOLS=$(CURDIR)/Module.symvers modules || exit; \
+	done
+
+.PHONY: kselftest-programs test-modules chaos-programs
 chaos-programs: all $(NET_ETCD) \
 	$(addprefix $(B)/net/,burst enter enter_paxosctl kv_recorder zookeeper_recorder \
 	consul_recorder linearizable)

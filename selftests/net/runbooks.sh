@@ -12,7 +12,6 @@
 . "$here/installed.bash"
 
 manual=$top/agent/docs
-[ -e "$manual/operate.md" ] || manual=$here
 awk -f "$here/runbooks.awk" "$manual"/{operate,upgrade}.md >"$work/blocks" || exit
 
 # type_in I COMMAND: an operator would wait for an election to end, paste the id of the new
@@ -197,7 +196,7 @@ every_block_is_run_here_or_by_a_named_test() {
 			continue
 		elif [ -z "$suite" ]; then
 			echo "no test runs block $block"
-		elif [ -d "$top/agent" ] && [ ! -f "$top/$suite" ]; then
+		elif [ -e "$top/Makefile" ] && [ ! -f "$top/$suite" ]; then
 			echo "block $block: there is no $suite"
 		fi
 	done <"$work/blocks" >"$work/untested"
