@@ -605,9 +605,9 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1000,
 		.summary = "Define or change a service for all hosts",
-		.about = "The settings are those of paxos-failover(8), as in: add web Address=192.0.2.20/24.\n"
-			 "They replace the whole definition. It is for all hosts that run paxos-failover.service,\n"
-			 "or for those in Hosts=. Waits until a new service runs.",
+		.about = "The settings are those of paxos-failover(8), such as Address=192.0.2.20/24, and\n"
+			 "replace the whole definition. It is for those in Hosts=, or else for all hosts\n"
+			 "that run paxos-failover.service. Waits until a new service runs.",
 		.options = failover_add_options,
 		.on_store = run_failover_add,
 	},
@@ -678,7 +678,7 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Stop a service on all hosts",
-		.about = "Waits until it has stopped. It stays so, even after reboots, until failover start.",
+		.about = "Waits for the stop. It lasts, even through reboots, until failover start.",
 		.options = failover_options,
 		.on_store = run_failover_stop,
 		.reserve = true,
@@ -689,7 +689,7 @@ const struct command commands[] = {
 		.least = 1,
 		.most = 1,
 		.summary = "Keep a service where it is, whatever happens",
-		.about = "Until failover start, it is not stopped for a failure, and no other host takes over.",
+		.about = "Until failover start, no failure stops it, and no other host takes over.",
 		.options = failover_options,
 		.on_store = run_failover_pause,
 		.reserve = true,

@@ -18,7 +18,7 @@ const struct option_spec failover_options[] = {
 const struct option_spec failover_add_options[] = {
 	OPTION_GROUP,
 	OPTION_QUORUM,
-	{ "file", 'f', "FILE", "read the definition from this file; -: standard input" },
+	{ "file", 'f', "FILE", "read the settings from this file, or -" },
 	OPTION_END
 };
 
