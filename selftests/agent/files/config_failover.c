@@ -45,7 +45,8 @@ const struct format format_failover = {
 		  "240.0.0.1>/<24~0~32~33>|?Address = <fd00::$~fd00::~ff02::1~::1~fe80::>/<64~"
 		  "129> <eth0~a:b~sixteen-letters0>|?Volume = <data$~control> </dev/a$~a>|"
 		  "?Address = fe80::$/64< dev eth0~~ via eth0>|"
-		  "?<Check~Condition~Follow> = test -e /a$|?Tolerance = <2s~1999ms>|?StartTimeout = <24h~25h>|"
+		  "?Check = test -e /a$|?Condition = true $|?Follow = false $|"
+		  "?Tolerance = <2s~1999ms>|?StartTimeout = <24h~25h>|"
 		  "?StopTimeout = 1min|?OnStopFailure = <reset~no>|?Lease = <60s~61s~999ms>|"
 		  "?KillAfter = <2s~0>|?Group = 7|" },
 	},
