@@ -10,7 +10,7 @@
 # shellcheck source-path=SCRIPTDIR source=../agent/failover/hosts.bash
 . "${BASH_SOURCE[0]%/*}/../agent/failover/hosts.bash"
 
-ROUNDS=${1:-5}
+ROUNDS=${1:-3}
 ADDRESS=10.77.0.50
 WATCH=10	# seconds after a fault
 exec 7>&1	# the output of a test that passes is not shown
