@@ -233,7 +233,7 @@ static u32 leases_watch(struct kv_replica *replica, bool leads)
 	return KV_TICK_MS;
 }
 
-/* @leads: paxos_leads(), a moment ago. Returns the milliseconds until the next tick. It may rest. */
+/* @leads: paxos_leads(), a moment ago. Returns the ms until the next tick. It may rest. */
 u32 kv_reign_tick(struct kv_replica *replica, bool leads)
 {
 	const u64 number = paxos_reign(replica->handle);
