@@ -48,6 +48,7 @@ void health_hear(const struct heartbeat *heartbeat, const struct group_state *st
 	const uint8_t id = heartbeat->from;
 	struct vitals *vitals = &health.facts.vitals[id];
 	const uint64_t newest = most(state->commit, heartbeat->commit);
+	const bool wanted = vitals->wants;
 
 	if (heartbeat->vitals.datagrams || heartbeat->life != health.lives[id])
 		*vitals = heartbeat->vitals;
@@ -61,9 +62,9 @@ void health_hear(const struct heartbeat *heartbeat, const struct group_state *st
 	health.lives[id] = heartbeat->life;
 	if (vitals->datagrams)
 		return;
-	/* Until its first vitals come, this is all that is known. */
+	/* Until its first vitals come, this is all that is known. It sets that flag only once it is ready. */
 	vitals->stalled = heartbeat->writing;
-	vitals->wants = !!(heartbeat->word.flags & HEARTBEAT_WANTS);
+	vitals->wants = wanted || heartbeat->word.flags & HEARTBEAT_WANTS;
 	vitals->unable = heartbeat->commit + state->log_size < state->commit ? UNABLE_BEHIND :
 									       UNABLE_NO;
 }
