@@ -13,7 +13,7 @@ mend() { :; }
 
 # verdict FUNCTION: the last line that run_one prints for it.
 verdict() {
-	local failed=0
+	local failed=0 skipped=0
 	run_one "$1" 1 >"$work/verdict"
 	tail -n 1 "$work/verdict"
 }
