@@ -31,7 +31,8 @@ static uint32_t crc_of_all(const struct whole *whole)
 	return crc32c(0, (const uint8_t *)whole, offsetof(struct whole, generations.crc));
 }
 
-static bool read_file(struct whole *whole)
+/* Returns its length, or 0 unless it is this cluster's. It may be torn. */
+static ssize_t read_unchecked(struct whole *whole)
 {
 	const ssize_t n = state_read(&storage.state, "heard", whole, WHOLE_SIZE);
 	const struct heard_file *file = &whole->file;
@@ -39,6 +40,16 @@ static bool read_file(struct whole *whole)
 	if (n < (ssize_t)sizeof(*file) ||
 	    memcmp(file->magic, HEARD_MAGIC, sizeof(file->magic)) ||
 	    memcmp(file->cluster, process.config.cluster, sizeof(file->cluster)))
+		return 0;
+	return n;
+}
+
+static bool read_file(struct whole *whole)
+{
+	const ssize_t n = read_unchecked(whole);
+	const struct heard_file *file = &whole->file;
+
+	if (!n)
 		return false;
 	if (le32toh(file->crc) != crc_of(whole))
 		return n >= (ssize_t)offsetof(struct whole, generations.trusted) &&
@@ -47,12 +58,13 @@ static bool read_file(struct whole *whole)
 	return true;
 }
 
+/* A power cut can tear the file, but each of its sectors was true once. */
 bool heard_any_other(void)
 {
 	struct whole whole = { 0 };
 	unsigned int id;
 
-	if (!read_file(&whole))
+	if (!read_unchecked(&whole))
 		return false;
 	for (id = 1; id <= PAXOS_NL_MEMBERS_MAX; id++)
 		if (id != process.config.self && whole.file.lsn[id - 1])
