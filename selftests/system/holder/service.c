@@ -129,7 +129,7 @@ const struct process *service_share(struct service *service, struct step *step, 
 {
 	char draft[NAME_SIZE];
 
-	snprintf(draft, sizeof(draft), "/root/%s", service->name);
+	snprintf(draft, sizeof(draft), "/srv/%s", service->name);
 	service_edit(service, node, draft);
 	return run(step, node, "paxosctl failover add --file %s %s", draft, service->name);
 }

@@ -64,8 +64,8 @@ SCENARIO(the_store_cannot_give_a_host_a_command)
 	REFUSED(1, "contains no commands", 3, ADD "Unit=app-1 Follow=/etc/paxos/checks/../../../bin/sh");
 	REFUSED(1, "cannot name a console", 3, ADD "Unit=debug-shell");
 	REFUSED(1, "cannot name a console", 3, ADD "Unit=paxosd@one");
-	tree_write(&hosts[3], "/root/forged", "Unit = app-1\nCondition = fit 0\n");
-	ON(3, "paxosctl kv put --reserved --file /root/forged dlm/failover/app/define/0");
+	tree_write(&hosts[3], "/srv/forged", "Unit = app-1\nCondition = fit 0\n");
+	ON(3, "paxosctl kv put --reserved --file /srv/forged dlm/failover/app/define/0");
 	UNTIL(logged(2, "definition of app is ignored: *no commands"));
 	CHECK(!strstr(tree_read(&hosts[2], COPIES "/app.failover"), "Condition") && RUNS(1));
 	ON(3, ADD "Unit=app-1 Unit=app-2 Check=/etc/paxos/checks/other-0");
