@@ -109,20 +109,30 @@ static void groups_add_configured(struct groups *groups, const char *directory)
 	closedir(files);
 }
 
-/* Where the service with @config, in @directory, records its group. "": nowhere. */
-static void choice_path(char path[PATH_MAX], const char *config, const char *directory)
+static void directory_of(char directory[PATH_MAX], const char *config)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s", config);
+	if (!realpath(dirname(path), directory))
+		*directory = '\0';
+}
+
+void service_file(char path[PATH_MAX], const char *config, const char *name)
 {
 	const char *state = getenv("STATE_DIRECTORY"), *slash = strrchr(config, '/');
-	const char *name = slash ? slash + 1 : config;
+	const char *base = slash ? slash + 1 : config;
+	char directory[PATH_MAX];
 
+	directory_of(directory, config);
 	*path = '\0';
 	if (state && *state)
-		snprintf(path, PATH_MAX, "%.*s/group", (int)strcspn(state, ":"), state);
+		snprintf(path, PATH_MAX, "%.*s/%s", (int)strcspn(state, ":"), state, name);
 	else if (!strcmp(directory, "/etc/paxos"))	/* as under its unit */
-		snprintf(path, PATH_MAX, "/var/lib/paxos-%.*s/group",
-			 (int)((strrchr(name, '.') ?: strchr(name, '\0')) - name), name);
+		snprintf(path, PATH_MAX, "/var/lib/paxos-%.*s/%s",
+			 (int)((strrchr(base, '.') ?: strchr(base, '\0')) - base), base, name);
 	else if (is_file(config))
-		snprintf(path, PATH_MAX, "%s.group", config);
+		snprintf(path, PATH_MAX, "%s.%s", config, name);
 }
 
 /* Returns NULL, or what is wrong. A missing file leaves *@group unchanged. */
@@ -168,10 +178,8 @@ int service_group(struct netlink *netlink, const char *config, uint32_t *group, 
 	struct groups groups = { .runs = false };
 	const char *fault;
 
-	snprintf(path, sizeof(path), "%s", config);
-	if (!realpath(dirname(path), directory))
-		*directory = '\0';
-	choice_path(path, config, directory);
+	directory_of(directory, config);
+	service_file(path, config, "group");
 	fault = choice_read(path, &groups.recorded);
 	if (fault)
 		return wrong_with(EXIT_REFUSES, error, size,

@@ -2,6 +2,7 @@
 #ifndef _PAXOS_MEMBER_SERVICE_GROUP_H
 #define _PAXOS_MEMBER_SERVICE_GROUP_H
 
+#include <limits.h>
 #include "netlink.h"
 
 /*
@@ -14,5 +15,7 @@
  */
 int service_group(struct netlink *netlink, const char *config, uint32_t *group, char *error,
 		  size_t size);
+/* The @path of the file @name in which that service keeps something. "": it has no such place. */
+void service_file(char path[PATH_MAX], const char *config, const char *name);
 
 #endif

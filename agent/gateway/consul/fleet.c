@@ -2,7 +2,7 @@
 #include <strings.h>
 #include "acl/rights.h"
 #include "catalog/internal.h"
-#include "dns/server.h"
+#include "dns/message.h"
 #include "dns/zone.h"
 #include "fleet.h"
 #include "options.h"
@@ -92,10 +92,30 @@ static void fleet_rights(struct request *request)
 	reply_json(request, 200, rights_describe(request->rights));
 }
 
-static void fleet_dns(struct request *request)
+/* Adds the responses to the queries in @body, as many as one turn of the loop has time for. */
+static void fleet_respond(struct buffer *out, struct bytes body, bool tcp, bool many)
 {
 	static uint8_t response[DNS_RESPONSE_MOST];
-	size_t length;
+
+	for (size_t at = 0; at < body.length;) {
+		struct question question = { .tcp = tcp };
+		const size_t length = dns_draft(body.at + at, body.length - at, &question, response);
+
+		if (!length)
+			break;
+		dns_count(response, question.rcode);
+		if (many)
+			buffer_add(out, (uint8_t [DNS_FRAME]){ length >> 8, length }, DNS_FRAME);
+		buffer_add(out, response, length);
+		if (!many || !question.end || out->length > DNS_RESPONSE_MOST || pace_overrun())
+			break;
+		at += question.end + (question.edns ? PACKET_OPT_SIZE : 0);
+	}
+}
+
+static void fleet_dns(struct request *request)
+{
+	struct buffer out = { 0 };
 
 	if (request->body.length > DNS_QUERY_MOST)
 		return reply_text(request, 413, "The query is too long");
@@ -103,10 +123,15 @@ static void fleet_dns(struct request *request)
 	if (!feed_revision())
 		return reply_text(request, 503, "The catalog is not loaded yet");
 	zone_view(request_option(request, "own") ? request->rights : NULL);
-	length = dns_respond(request->body.at, request->body.length, request_option(request, "tcp"),
-			     response);
+	fleet_respond(&out, request->body, request_option(request, "tcp"),
+		      request_option(request, "many"));
 	zone_view(NULL);
-	reply_bytes(request, 200, "application/dns-message", (struct bytes){ response, length });
+	if (out.failed)
+		reply_error(request, -ENOMEM);
+	else
+		reply_bytes(request, 200, "application/dns-message",
+			    (struct bytes){ buffer_at(&out), out.length });
+	buffer_free(&out);
 }
 
 const struct route fleet_routes[] = {

@@ -20,7 +20,9 @@
  * FLEET_RIGHTS describes the rights of the request's token.
  *
  * FLEET_DNS answers the DNS query in its body; with ?tcp as over TCP. It shows what the member's
- * own DNS shows, or with ?own what the request's token may read.
+ * own DNS shows, or with ?own what the request's token may read. With ?many, the body has several
+ * queries with the ID 0 and no EDNS options. The answer has the responses to the first few of them,
+ * each after its length as on TCP. Release 1.6 sends the first alone, without its length.
  */
 
 #include "request.h"
@@ -32,6 +34,20 @@
 
 #define FLEET_DENIED "Permission denied: this endpoint is only for paxos-consul itself"
 #define FLEET_BODY_MOST (2 << 20)
+
+/* A Digest begins as this, takes the revision of each record in catalog_for_node()'s order, and ends. */
+#define FLEET_DIGEST 0xcbf29ce484222325
+
+static inline uint64_t fleet_digest_add(uint64_t digest, uint64_t mod)
+{
+	digest = (digest ^ mod) * 0x9e3779b97f4a7c15;
+	return digest ^ digest >> 32;
+}
+
+static inline json_int_t fleet_digest_end(uint64_t digest)
+{
+	return digest >> 1 ?: 1;
+}
 
 /* For the two routes of a node. Both set @fault if it may not be used. */
 void fleet_check_request(const struct request *request, struct fault *fault);

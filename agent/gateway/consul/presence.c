@@ -55,12 +55,9 @@ static bool name_is_taken(void)
 bool presence_established(void)
 {
 	const struct record *check = mirror_get(KEY(LAYOUT_CHECK, options.node, CHECK_ALIVE));
-	const struct record *node = mirror_get(KEY(LAYOUT_NODE, options.node, NULL));
 
 	if (!alive_record() || !check || strcmp(record_text(check, "Status"), "passing"))
 		return false;
-	if (is_client())
-		return node && presence_is_client(node);
 	return presence.current && alive_record()->lease == presence.lease &&
 	       mirror_get(KEY(LAYOUT_SERVICE, options.node, SERVICE_SELF));
 }
@@ -74,7 +71,7 @@ json_t *presence_check(const char *node, bool alive)
 			 "ServiceID", "", "Type", "", "Definition");
 }
 
-static json_t *presence_node(void)
+json_t *presence_node(json_t *agent)
 {
 	char text[UUID_SIZE];
 	sd_id128_t id;
@@ -85,7 +82,7 @@ static json_t *presence_node(void)
 			 "Node", options.node, "Address", options.address,
 			 "TaggedAddresses", "lan", options.address, "wan", options.address,
 			 "Meta", json_incref(options.meta) ?: json_object(),
-			 "Agent", is_client() ? json_object() : NULL);
+			 "Agent", agent);
 }
 
 void presence_put(struct update *update, const char *key, json_t *json)
@@ -98,17 +95,7 @@ void presence_put(struct update *update, const char *key, json_t *json)
 		update_put(update, key, json, 0);
 }
 
-/* The member that commits this provides the lease. */
-static void presence_register_client(struct update *update)
-{
-	update_put(update, KEY(LAYOUT_ALIVE, options.node, NULL),
-		   json_pack("{ss si}", "Client", options.address, "TTL", options.node_timeout), 0);
-	update_put(update, KEY(LAYOUT_NODE, options.node, NULL), presence_node(), 0);
-	update_put(update, KEY(LAYOUT_CHECK, options.node, CHECK_ALIVE),
-		   presence_check(options.node, true), 0);
-}
-
-static void presence_register_member(struct update *update)
+static void presence_register(struct update *update)
 {
 	const struct group *group = store_group(consul->store);
 	json_t *self = json_pack("{ss si}", "Service", SERVICE_SELF,
@@ -120,20 +107,12 @@ static void presence_register_member(struct update *update)
 		update_put(update, KEY(LAYOUT_ALIVE, options.node, NULL),
 			   json_pack("{si si}", "Member", group->self, "TTL", options.node_timeout),
 			   presence.lease);
-	presence_put(update, KEY(LAYOUT_NODE, options.node, NULL), presence_node());
+	presence_put(update, KEY(LAYOUT_NODE, options.node, NULL), presence_node(NULL));
 	update_put(update, KEY(LAYOUT_CHECK, options.node, CHECK_ALIVE),
 		   presence_check(options.node, presence.lease), 0);
 	presence_put(update, KEY(LAYOUT_SERVICE, options.node, SERVICE_SELF),
 		     catalog_parse_service(options.node, self, "Service", &update->fault));
 	json_decref(self);
-}
-
-void presence_register(struct update *update)
-{
-	if (is_client())
-		presence_register_client(update);
-	else
-		presence_register_member(update);
 }
 
 void presence_plan(struct update *update)
@@ -212,8 +191,7 @@ void presence_start(void)
 	};
 	const uint64_t end = timer_now() + START;
 
-	if (!is_client())
-		mirror_observe(&observer);
+	mirror_observe(&observer);
 	while (!presence_established() && !consul->stops && timer_now() < end)
 		sd_event_run(consul->event, SECOND / 10);
 }

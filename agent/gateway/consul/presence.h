@@ -9,15 +9,21 @@
 #define SERVICE_SELF "consul"
 #define PRESENCE_RENEWALS 5	/* in each NodeTimeout */
 
-/* Waits briefly for the registration. Stops a member's gateway whenever another has its name. */
+/*
+ * Flags in the Agent of a client's node. It keeps its services on disk, so no other host may take
+ * them over; the node is to be removed when its lease ends; or at once.
+ */
+#define CLIENT_SAVES	"Saves"
+#define CLIENT_STOPPED	"Stopped"
+#define CLIENT_LEFT	"Left"
+
+/* For a member. Waits briefly for the registration. Stops the gateway whenever another has its name. */
 void presence_start(void);
-/* A plan: this node, its CHECK_ALIVE, and on a member its SERVICE_SELF. */
-void presence_register(struct update *update);
-/* For plans: the same, unless the node is there. */
+/* For plans: put this node, its CHECK_ALIVE and SERVICE_SELF, unless it is there, as a client's is. */
 void presence_plan(struct update *update);
 /* update_put(), but a node must come back even if its new settings do not fit. */
 void presence_put(struct update *update, const char *key, json_t *json);
-/* Is this node registered and alive? */
+/* Is this member's node registered and alive? */
 bool presence_established(void);
 
 /* Is the record @node that of a client, dead or alive? */
@@ -26,6 +32,8 @@ static inline bool presence_is_client(const struct record *node)
 	return json_object_get(node->json, "Agent");
 }
 
+/* The record of this node. Takes over @agent, which only a client has. */
+json_t *presence_node(json_t *agent);
 /* The record of a node's CHECK_ALIVE. */
 json_t *presence_check(const char *node, bool alive);
 

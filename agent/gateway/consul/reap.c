@@ -22,15 +22,19 @@ static struct {
 
 static void reap_next(struct timer *timer);
 
-/* Fleets replace their hosts, and the old ones never say goodbye. */
+/* Fleets replace their hosts, and not all old ones say goodbye. */
 static bool is_abandoned(const struct record *node)
 {
-	const char *name = record_text(node, "Node");
+	const json_t *flags = node ? json_object_get(node->json, "Agent") : NULL;
 	const struct record *check;
 
-	if (!presence_is_client(node) || mirror_get(KEY(LAYOUT_ALIVE, name, NULL)))
+	if (json_object_get(flags, CLIENT_LEFT))
+		return true;
+	if (!flags || mirror_get(KEY(LAYOUT_ALIVE, record_text(node, "Node"), NULL)))
 		return false;
-	check = mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE));
+	if (json_object_get(flags, CLIENT_STOPPED))
+		return true;
+	check = mirror_get(KEY(LAYOUT_CHECK, record_text(node, "Node"), CHECK_ALIVE));
 	return check && !strcmp(record_text(check, "Status"), "critical") &&
 	       timer_now() - check->seen > options.dead_client_timeout * 1000ULL;
 }
@@ -50,7 +54,8 @@ static bool is_overdue(const struct record *record)
 	return layout_after(record->key, LAYOUT_CHECK) &&
 	       !strcmp(record_text(record, "CheckID"), CHECK_ALIVE) &&
 	       strcmp(record_text(record, "Status"), "critical") &&
-	       !mirror_get(KEY(LAYOUT_ALIVE, record_text(record, "Node"), NULL));
+	       !mirror_get(KEY(LAYOUT_ALIVE, record_text(record, "Node"), NULL)) &&
+	       !is_abandoned(mirror_get(KEY(LAYOUT_NODE, record_text(record, "Node"), NULL)));
 }
 
 static void reap_record(struct update *update, const struct record *record)
@@ -65,6 +70,7 @@ static void reap_record(struct update *update, const struct record *record)
 		update_delete(update, record->key);
 	} else if (layout_after(record->key, LAYOUT_NODE)) {
 		catalog_delete_node(update, update->node);
+		update_delete(update, KEY(LAYOUT_ALIVE, update->node, NULL));
 	} else {
 		update_put(update, record->key, presence_check(update->node, false), 0);
 	}
@@ -145,17 +151,25 @@ void reap_sessions(void)
 	reap_consider_all(LAYOUT_SESSION);
 }
 
+static void reap_consider_node(const char *name)
+{
+	reap_consider(mirror_get(KEY(LAYOUT_NODE, name, NULL)));
+	reap_consider(mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE)));
+}
+
 static void reap_changed(const struct record *was, const struct record *is, uint64_t revision)
 {
 	const char *name = strchrnul((is ?: was)->key, '/') + 1;
 
 	(void)revision;
-	if (is)
+	if (is && layout_after(is->key, LAYOUT_NODE))
+		reap_consider_node(name);
+	else if (is)
 		reap_consider(is);
 	else if (layout_after(was->key, LAYOUT_TTL))
 		reap_consider(mirror_get(KEY(LAYOUT_SESSION, name, NULL)));
 	else if (layout_after(was->key, LAYOUT_ALIVE))
-		reap_consider(mirror_get(KEY(LAYOUT_CHECK, name, CHECK_ALIVE)));
+		reap_consider_node(name);
 	else if (layout_after(was->key, LAYOUT_SESSION))
 		reap_consider_all(KEY(BY_SESSION, name, ""));
 }

@@ -51,7 +51,6 @@ static const struct {
 	{ "/v1/event/", "gossip or its events" },
 	{ "/v1/coordinate/", "gossip or its coordinates" },
 	{ "/v1/agent/join/", "gossip: paxosctl manages the members" },
-	{ "/v1/agent/leave", "gossip: paxosctl manages the members" },
 	{ "/v1/operator/", "this part of the operator API: use paxosctl" },
 	{ "/v1/query", "prepared queries" },
 	{ "/v1/agent/metrics", "Consul's metrics: set MetricsListen" },

@@ -239,23 +239,17 @@ static void update_sent(struct store_call *ask, const struct paxos_result *resul
 	feed_await(&update->wait, result->revision, update_plan);
 }
 
-static void update_forwarded(struct update *update, bool committed)
+static void update_applied(struct update *update)
 {
-	if (update->fault.code || committed)
-		return update_finish(update, 0);
-	/* The member has sent newer records to plan from. */
-	timer_set(&update->deadline, update->deadline.due - MIN(update->deadline.due, timer_now()),
-		  update_expire);
-	feed_await(&update->wait, 0, update_plan);
+	update_finish(update, 0);
 }
 
-/* Only a member can tell whether the mirror was current, so it also sees plans without effect. */
-static void update_forward(struct update *update)
+/* The next update need not wait until the members have this one. */
+static void update_apply(struct update *update)
 {
-	if (update->fault.code)
-		return update_finish(update, 0);
 	timer_cancel(&update->deadline);
-	commit_send(update, update_forwarded);
+	turn_end(&update->turn);
+	local_commit(update, update_applied);
 }
 
 static void update_send(struct update *update)
@@ -310,8 +304,8 @@ static void update_plan(struct feed_wait *wait)
 		update->node_stays = true;
 	}
 	update_add_sessions(update);
-	if (is_client())
-		update_forward(update);
+	if (is_client() && !update->fault.code)
+		update_apply(update);
 	else if (update->fault.code || (!update->batch.operations.n && !update->batch.failed))
 		update_finish(update, 0);
 	else

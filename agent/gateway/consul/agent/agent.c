@@ -5,6 +5,7 @@
 #include "base/say.h"
 #include "commands.h"
 #include "gateway/consul/agent.h"
+#include "gateway/consul/client.h"
 #include "gateway/consul/presence.h"
 #include "gateway/refusal.h"
 #include "gateway/worker.h"
@@ -54,7 +55,7 @@ static void apply(struct timer *timer)
 	if (files.writing)
 		return;
 	/* The node's name may turn out to belong to another gateway. */
-	if (!presence_established())
+	if (!is_client() && !presence_established())
 		return timer_set(timer, SECOND / 10, apply);
 	files.writing = true;
 	update_submit(&files.update, options.node, plan_files, applied);

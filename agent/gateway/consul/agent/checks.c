@@ -25,6 +25,7 @@
  * @doom: DeregisterCriticalServiceAfter, which sets @doomed
  * @retry: of @update
  * @ticket: its ID, and the serial of the order that the probe has, or 0
+ * @current: @status is not from before the gateway's start
  * @successes, @failures, @misses: in a row. A miss is a run that had no result
  */
 struct check {
@@ -36,7 +37,7 @@ struct check {
 	struct probe_ticket ticket;
 	uint64_t successes, failures, misses;
 	struct update update;
-	bool writing, doomed;
+	bool writing, doomed, current;
 };
 
 static struct kv_tree checks;
@@ -189,6 +190,7 @@ static json_t *clean_output(const char *text, size_t most)
 
 static void report(struct check *check, const char *status, const char *output)
 {
+	check->current = true;
 	json_decref(check->output);
 	check->output = clean_output(output, setting(check, "OutputMaxSize") ?: SIZE_MAX);
 	if (!strcmp(check->status, status))
@@ -360,6 +362,7 @@ static bool start(const char *id, const struct record *record)
 	check->recipe = json_incref(agent_of(record));
 	check->status = status_named(record_text(record, "Status")) ?: CRITICAL;
 	check->output = json_incref(json_object_get(record->json, "Output"));
+	check->current = feed_runs();
 	kv_tree_insert(&checks, &check->node, by_id, id, NULL);
 	count++;
 	reset_doom(check);
@@ -399,22 +402,23 @@ static void start_missing(struct timer *timer)
 		changed(NULL, record, 0);
 }
 
-/*
- * If this node was dead, its services may be, too. So its checks fail before it comes alive,
- * except for those whose TTL may still run.
- */
-static void discard_old_results(void)
+void checks_discard_results(void)
 {
-	const bool dead = !mirror_get(KEY(LAYOUT_ALIVE, options.node, NULL));
-	struct kv_node *node = kv_tree_end(checks.root, 0);
-	static bool done;
-
-	for (; dead && !done && node; node = kv_tree_step(node, 1)) {
+	for (struct kv_node *node = kv_tree_end(checks.root, 0); node; node = kv_tree_step(node, 1)) {
 		struct check *check = owner_of(node, struct check, node);
 
-		if (setting(check, "TTL") <= 1000ULL * options.node_timeout)
+		if (!check->current && setting(check, "TTL") <= 1000ULL * options.node_timeout)
 			report(check, CRITICAL, "No result since the node was down");
 	}
+}
+
+/* If this node was dead, its services may be, too. So its checks fail before it comes alive. */
+static void discard_old_results(void)
+{
+	static bool done;
+
+	if (!done && !mirror_get(KEY(LAYOUT_ALIVE, options.node, NULL)))
+		checks_discard_results();
 	done = true;
 }
 

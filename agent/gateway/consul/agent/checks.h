@@ -16,6 +16,8 @@ struct metrics_page;
 void checks_start(void);
 /* The commands have changed. Run all scripts, and what is interrupted, in a new probe. */
 void checks_restart_probe(void);
+/* This node was dead: checks without a result since the start fail, unless their TTL may still run. */
+void checks_discard_results(void);
 void checks_metrics(struct metrics_page *page);
 size_t checks_count(void);
 

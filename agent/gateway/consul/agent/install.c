@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "checks.h"
+#include "gateway/consul/client.h"
 #include "gateway/consul/presence.h"
+#include "gateway/consul/stats.h"
 #include "gateway/refusal.h"
 #include "install.h"
+
+/* On a member, the store's limit applies. */
+#define CLIENT_SERVICES_MAX 16384
 
 /* A new reference to the record that replaces @old, which may be NULL. */
 static json_t *successor(const struct record *old, json_t *check)
@@ -65,12 +70,19 @@ static void put_rest(struct update *update)
 /* @deleted: how many running checks the plan deletes. */
 static void put_all(struct update *update, json_t *records, size_t deleted)
 {
-	size_t added = 0;
+	size_t added = 0, services = stats_records(LAYOUT_SERVICE);
 	const char *key;
 	json_t *json;
 
 	presence_plan(update);
 	json_object_foreach(records, key, json) {
+		if (is_client() && layout_after(key, LAYOUT_SERVICE) && !mirror_get(key) &&
+		    ++services > CLIENT_SERVICES_MAX) {
+			refusal_explain(LIMIT_CHECKS, "this client has too many services");
+			fault_set(&update->fault, 429, "A client has at most %d services",
+				  CLIENT_SERVICES_MAX);
+			return;
+		}
 		added += layout_after(key, LAYOUT_CHECK) && !agent_of(mirror_get(key)) &&
 			 json_object_size(json_object_get(json, "Agent"));
 		if (added && checks_count() + added > CHECKS_MOST + deleted) {

@@ -2,6 +2,7 @@
 /* The routes below /v1/agent, and the requests that change something. */
 #include <strings.h>
 #include "checks.h"
+#include "gateway/consul/client.h"
 #include "install.h"
 #include "routes.h"
 
@@ -266,6 +267,15 @@ static void force_leave(struct request *request)
 		update_request(request, request->rest, plan_force_leave, "");
 }
 
+static void leave(struct request *request)
+{
+	if (!is_client())
+		reply_text(request, 501,
+			   "paxos-consul does not support this on a member: paxosctl manages the members; see paxos-consul(8)");
+	else if (request_may(request, RESOURCE_AGENT, options.node, LEVEL_WRITE))
+		leave_request(request);
+}
+
 static void reload(struct request *request)
 {
 	if (request_may(request, RESOURCE_AGENT, options.node, LEVEL_WRITE))
@@ -291,6 +301,7 @@ const struct route agent_routes[] = {
 	{ HTTP_PUT, "/v1/agent/check/fail/", fail_check },
 	{ HTTP_PUT, "/v1/agent/check/update/", update_check },
 	{ HTTP_PUT, "/v1/agent/reload", reload },
+	{ HTTP_PUT, "/v1/agent/leave", leave },
 	{ HTTP_PUT, "/v1/agent/force-leave/", force_leave },
 	{}
 };

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* How nodes, services and checks belong together. */
+#include "gateway/consul/fleet.h"
 #include "internal.h"
 
 const struct record *catalog_node_of(const struct record *record)
@@ -89,14 +90,13 @@ static void digest_add(const struct record *record, void *context)
 {
 	uint64_t *digest = context;
 
-	*digest = (*digest ^ record->mod) * 0x9e3779b97f4a7c15;
-	*digest ^= *digest >> 32;
+	*digest = fleet_digest_add(*digest, record->mod);
 }
 
 json_int_t catalog_digest(const char *node)
 {
-	uint64_t digest = 0xcbf29ce484222325;
+	uint64_t digest = FLEET_DIGEST;
 
 	catalog_for_node(node, digest_add, &digest);
-	return digest >> 1 ?: 1;
+	return fleet_digest_end(digest);
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Chooses the member for each request, and tries the others when it fails. */
-#include "base/say.h"
 #include "remote.h"
 
 /* Longer than the time between two renewals, by default. */
@@ -47,13 +46,6 @@ static void remote_try(struct timer *timer)
 		timer_set(timer, 0, remote_give_up);
 	else
 		link_begin(remote);
-}
-
-static void server_works(struct server *server)
-{
-	if (server->failing)
-		say_notice("the member at %s answers again", server->text);
-	server->failing = false;
 }
 
 static void server_pinged(struct remote *ping, const char *failure)
@@ -174,7 +166,7 @@ void server_has_renewed(struct server *server)
 	server_works(server);
 	server_renewals++;
 	server_in_use = server;
-	for (other = servers; other < servers + options.n_servers; other++)
+	for (other = servers; other < servers + n_servers; other++)
 		if (other != server)
 			links_recall(other, remote_follow);
 	standby_prepare();

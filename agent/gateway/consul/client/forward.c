@@ -14,7 +14,6 @@
 /* Each takes a connection of a member. */
 #define FORWARDS_MOST 1024
 #define SAME_PATH     8		/* of the places beyond those */
-#define BRIEF_MOST    1024	/* bytes: a member may close the connection of a long request */
 #define PATIENCE      (30 * SECOND)
 #define PATIENCE_KEEP (3 * SECOND)
 #define PATIENCE_LONG (QUERY_WAIT_MOST * 9 / 8)

@@ -449,7 +449,7 @@ static int link_ready(sd_event_source *source, int fd, uint32_t revents, void *c
 static bool link_secure(struct link *link)
 {
 	const char *name = options.server_name[0] ? options.server_name : link->server->host;
-	static gnutls_typed_vdata_st checks[SETTINGS_LIST][2];
+	static gnutls_typed_vdata_st checks[SERVERS_MAX][2];
 	gnutls_typed_vdata_st *check = checks[link->server->number];
 
 	if (gnutls_init(&link->session, GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL |

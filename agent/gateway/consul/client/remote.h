@@ -11,6 +11,9 @@
 #define REMOTE_NONE	"No cluster leader: this client reaches none of its Servers"
 #define REMOTE_UNKNOWN	"The connection to the member has failed: the outcome is unknown"
 
+#define SERVERS_MAX	16	/* addresses */
+#define BRIEF_MOST	1024	/* bytes: a member may close the connection of a long request */
+
 /* Higher ranks get a connection first. From RANK_BRIEF on, they may use the reserved one. */
 enum rank { RANK_BLOCKING = -1, RANK_ORDINARY, RANK_BRIEF, RANK_LEASE };
 
@@ -81,10 +84,11 @@ json_t *remote_json(const struct remote *remote, const char *failure, struct fau
 /* Between servers.c, attempt.c and link.c. */
 
 /**
- * struct server - one of Servers
+ * struct server - an address of one of Servers
  * @text: as it was configured; @place: the same without its scheme
  * @host: the name or address in its certificate
  * @address: without a family until its name is resolved
+ * @entry: the first server of that name, which has @resolving and @resolved, the time of that
  * @heard: when it last sent anything. If that is long ago and requests wait, @watch sends a @ping
  * @links: all its connections; those that can take any request come first
  * @reserve: the one that stays open for renewals, so that they need no handshake; or NULL
@@ -96,9 +100,10 @@ struct server {
 	char text[SETTINGS_TEXT], host[SETTINGS_TEXT];
 	const char *place;
 	union address address;
+	struct server *entry;
 	unsigned int number;
 	bool tls, failing, resolving;
-	uint64_t heard;
+	uint64_t heard, resolved;
 	struct timer watch;
 	struct remote ping;
 
@@ -109,7 +114,8 @@ struct server {
 	unsigned int n_opening, n_waiting;
 };
 
-extern struct server servers[SETTINGS_LIST], *server_in_use;
+extern struct server servers[SERVERS_MAX], *server_in_use;
+extern unsigned int n_servers;
 extern atomic_ulong server_renewals;
 
 struct server *server_draw(void);
@@ -119,6 +125,7 @@ struct server *server_next(unsigned int tried);
 void server_has_renewed(struct server *server);
 /* Count and log it, and look up its name again. */
 void server_failed(struct server *server, const char *why);
+void server_works(struct server *server);
 
 /* Send it on the next free connection to its server. remote_ended() follows, perhaps at once. */
 void link_begin(struct remote *remote);
@@ -143,7 +150,7 @@ void remote_answered(struct remote *remote);
 /* Its link has let go of it. @why: NULL if the answer is complete. @reused: the link was idle. */
 void remote_ended(struct remote *remote, const char *why, bool reused);
 
-/* Set options.address to this host's address on the way to a member. False: there is no way. */
+/* Set options.address to this host's address on the way to a member. False: there is no way yet. */
 bool servers_find_address(void);
 /* rights.c: set the request's rights, and pass it to route_request(); or answer it. */
 void rights_fetch(struct request *request);

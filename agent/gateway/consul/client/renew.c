@@ -7,31 +7,31 @@
 #include <sys/param.h>
 #include "base/plain_text.h"
 #include "base/say.h"
-#include "gateway/consul/agent/checks.h"
 #include "gateway/consul/fleet.h"
 #include "gateway/consul/presence.h"
 #include "gateway/consul/stats.h"
-#include "remote.h"
+#include "own.h"
 
 #define LATE_LEAST (SECOND / 2)
 #define LATE_MOST  (2 * SECOND)
 #define PATIENCE   4	/* times as long */
 /* So that a member that has returned gets its share of the clients again. */
 #define WANDER_ONE_IN 150
+#define PREFETCH_EVERY 150
+#define START	   (3 * SECOND)
 
 /*
  * @attempts: by member; those under way have @done. @tried: the members of this round.
- * @last: why it has failed so far.
- * @update: loads the mirror, and later registers the node. @trouble: as it was logged.
+ * @last: why it has failed so far. @trouble: as it was logged.
+ * @unleased: the last round has found no lease, so a commit is to provide one.
  */
 static struct {
-	struct remote attempts[SETTINGS_LIST];
+	struct remote attempts[SERVERS_MAX];
 	unsigned int tried;
 	struct fault last;
 	struct timer timer;
-	struct update update;
 	struct fault trouble;
-	bool updates, renewed;
+	bool renewed, unleased;
 } renewal;
 
 static uint64_t renewal_period(void)
@@ -42,54 +42,28 @@ static uint64_t renewal_period(void)
 static void renewal_report(const struct fault *fault)
 {
 	char text[2 * sizeof(fault->text)];
+	const bool was_alive = stats.alive;
 
-	stats.alive = renewal.renewed && presence_established();
+	stats.alive = renewal.renewed && sync_registered();
+	if (stats.alive && !was_alive)
+		tokens_prefetch();
+	if (!stats.alive)
+		local_wake();
 	if (fault->code && strcmp(fault->text, renewal.trouble.text) && !consul->stops) {
 		plain_quote(text, sizeof(text), fault->text);
 		say_warning("cannot keep this node registered: %s", text);
 		renewal.trouble = *fault;
-	} else if (stats.alive && renewal.trouble.code) {
+	} else if (stats.alive && renewal.trouble.code && !sync_failed()) {
 		say_notice("this node is registered again");
 		renewal.trouble = (struct fault){ 0 };
 	}
 }
 
-/* A node that returns must not come alive with the results that it had when it left. */
-static void renewal_plan(struct update *update)
+static void renewal_synced(const struct fault *fault)
 {
-	const struct record *check;
-
-	presence_register(update);
-	mirror_for_each(check, CHECK_KEY(""))
-		check_plan(update, record_text(check, "CheckID"));
-}
-
-static void renewal_registered(struct update *update)
-{
-	renewal.updates = false;
-	renewal.renewed = !update->fault.code;
-	renewal_report(&update->fault);
-}
-
-static void renewal_loaded(struct update *update, bool committed)
-{
-	(void)committed;
-	if (update->fault.code)
-		return renewal_registered(update);
-	feed_without_store();
-	update_submit(update, options.node, renewal_plan, renewal_registered);
-}
-
-static void renewal_sync(void)
-{
-	if (renewal.updates)
-		return;
-	renewal.updates = true;
-	if (feed_runs())
-		return update_submit(&renewal.update, options.node, renewal_plan,
-				     renewal_registered);
-	renewal.update = (struct update){ 0 };
-	commit_send(&renewal.update, renewal_loaded);
+	if (!fault->code && renewal.unleased)
+		renewal.renewed = sync_registered();
+	renewal_report(fault);
 }
 
 static void renewal_send(struct timer *timer);
@@ -103,14 +77,14 @@ static void renewal_answered(struct remote *remote, const char *failure)
 	unsigned int i;
 
 	json_decref(answer);
+	if (!fault.code)
+		sync_renewed(digest);
 	/* Either it has ended, or that member is cut off and does not know of it. */
-	if (!fault.code && !digest && presence_established()) {
+	if (!fault.code && !digest && sync_registered())
 		fault_set(&fault, 500, "the members know of no lease for it");
-		renewal_sync();
-	}
 	if (digest)
 		server_has_renewed(remote->server);
-	for (i = 0; i < options.n_servers; i++)
+	for (i = 0; i < n_servers; i++)
 		if (!fault.code || &renewal.attempts[i] == remote) {
 			remote_cancel(&renewal.attempts[i]);
 			renewal.attempts[i].done = NULL;
@@ -126,9 +100,10 @@ static void renewal_answered(struct remote *remote, const char *failure)
 	renewal.tried = 0;
 	renewal.last.code = 0;
 	renewal.renewed = digest;
+	renewal.unleased = !digest;
 	renewal_report(&fault);
-	if (!stats.alive || digest != catalog_digest(options.node))
-		renewal_sync();
+	if (digest && server_renewals % PREFETCH_EVERY == 0)
+		tokens_prefetch();
 	/* Hosts that have started together drift apart. */
 	timer_set(&renewal.timer, period - randombytes_uniform(period / 10), renewal_send);
 }
@@ -138,6 +113,7 @@ static void renewal_rest(void)
 {
 	fault_set(&renewal.last, 500, "no member has renewed its lease in time");
 	renewal.renewed = false;
+	renewal.unleased = false;
 	renewal_report(&renewal.last);
 	timer_set(&renewal.timer, renewal_period() / (renewal.last.code < 500 ? 1 : 4), renewal_send);
 	renewal.tried = 0;
@@ -151,8 +127,8 @@ static void renewal_send(struct timer *timer)
 	struct server *server;
 
 	if (!servers_find_address())
-		return timer_set(timer, SECOND, renewal_send);
-	for (i = 0; i < options.n_servers; i++)
+		return timer_set(timer, SECOND / 10, renewal_send);
+	for (i = 0; i < n_servers; i++)
 		busy |= !!renewal.attempts[i].done << i;
 	server = server_next(renewal.tried | busy);
 	if (!server)
@@ -170,5 +146,11 @@ static void renewal_send(struct timer *timer)
 
 void renewals_start(void)
 {
+	const uint64_t end = timer_now() + START;
+
+	sync_start(renewal_synced);
+	local_load();
 	renewal_send(&renewal.timer);
+	while (!stats.alive && !renewal.trouble.code && !consul->stops && timer_now() < end)
+		sd_event_run(consul->event, SECOND / 10);
 }

@@ -6,7 +6,7 @@
 #include "gateway/consul/fleet.h"
 #include "gateway/consul/route.h"
 #include "gateway/refusal.h"
-#include "remote.h"
+#include "own.h"
 
 /* The member's own view may be half a second old, and a revocation takes under one. */
 #define FRESH	 (SECOND * 2 / 5)
@@ -47,8 +47,13 @@ static void token_answered(struct remote *remote, const char *failure)
 
 	remote_clear(remote);
 	if (answer || fault.code == 403) {
+		struct rights *rights = answer ? rights_from(answer) : NULL;
+
+		if (strcmp(rights ? rights_digest(rights) : "",
+			   token->rights ? rights_digest(token->rights) : ""))
+			state_save();
 		rights_put(token->rights);
-		token->rights = answer ? rights_from(answer) : NULL;
+		token->rights = rights;
 	}
 	if (answer && !token->rights)
 		fault_set(&fault, 500, "The member's answer describes no rights");
@@ -75,14 +80,12 @@ static uint64_t token_worth(const struct token *token)
 }
 
 /* NULL: there is no room. */
-static struct token *token_find(const char *secret)
+static struct token *token_of_hash(const uint8_t hash[crypto_generichash_BYTES])
 {
 	struct token **at, **spare = tokens;
-	uint8_t hash[crypto_generichash_BYTES];
 
-	crypto_generichash(hash, sizeof(hash), (const uint8_t *)secret, strlen(secret), NULL, 0);
 	for (at = tokens; at < tokens + TOKENS; at++) {
-		if (*at && !sodium_memcmp(hash, (*at)->hash, sizeof(hash)))
+		if (*at && !sodium_memcmp(hash, (*at)->hash, sizeof((*at)->hash)))
 			return *at;
 		if (token_worth(*at) < token_worth(*spare))
 			spare = at;
@@ -93,8 +96,69 @@ static struct token *token_find(const char *secret)
 	rights_put((*spare)->rights);
 	(*spare)->rights = NULL;
 	TAILQ_INIT(&(*spare)->waiters);
-	memcpy((*spare)->hash, hash, sizeof(hash));
+	memcpy((*spare)->hash, hash, sizeof((*spare)->hash));
 	return *spare;
+}
+
+static struct token *token_find(const char *secret)
+{
+	uint8_t hash[crypto_generichash_BYTES];
+
+	crypto_generichash(hash, sizeof(hash), (const uint8_t *)secret, strlen(secret), NULL, 0);
+	return token_of_hash(hash);
+}
+
+static void token_ask(struct token *token, const char *secret)
+{
+	if (token->asks)
+		return;
+	token->asks = true;
+	token->asked = timer_now();
+	token->remote = (struct remote){
+		.done = token_answered, .patience = PATIENCE, .repeatable = true,
+	};
+	remote_write(&token->remote, "GET", remote_text(FLEET_RIGHTS), secret, "", remote_text(""));
+	remote_send(&token->remote);
+}
+
+void tokens_prefetch(void)
+{
+	struct token *token = token_find(options.default_token ?: "");
+
+	if (token)
+		token_ask(token, options.default_token);
+}
+
+json_t *tokens_describe(void)
+{
+	char hex[2 * crypto_generichash_BYTES + 1];
+	json_t *all = json_object();
+
+	for (struct token **at = tokens; at < tokens + TOKENS; at++)
+		if (*at && (*at)->rights)
+			catalog_set(&all, sodium_bin2hex(hex, sizeof(hex), (*at)->hash,
+							 sizeof((*at)->hash)),
+				    rights_describe((*at)->rights));
+	return all;
+}
+
+void tokens_restore(json_t *described)
+{
+	json_t *description;
+	const char *hex;
+
+	json_object_foreach(described, hex, description) {
+		uint8_t hash[crypto_generichash_BYTES] = { 0 };
+		struct token *token;
+
+		sodium_hex2bin(hash, sizeof(hash), hex, strlen(hex), NULL, NULL, NULL);
+		token = token_of_hash(hash);
+		if (token && !token->rights) {
+			token->rights = rights_from(description);
+			/* Long ago, but worth more than an empty place. */
+			token->asked = 2;
+		}
+	}
 }
 
 /* A commit needs it, perhaps after the caller has left. False: it has answered. */
@@ -129,13 +193,5 @@ void rights_fetch(struct request *request)
 	waiter->request = request;
 	connection_pause(request->http1->connection, true);
 	TAILQ_INSERT_TAIL(&token->waiters, waiter, link);
-	if (token->asks)
-		return;
-	token->asks = true;
-	token->asked = timer_now();
-	token->remote = (struct remote){
-		.done = token_answered, .patience = PATIENCE, .repeatable = true,
-	};
-	remote_write(&token->remote, "GET", remote_text(FLEET_RIGHTS), secret, "", remote_text(""));
-	remote_send(&token->remote);
+	token_ask(token, secret);
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include "../options.h"
 #include "message.h"
 
@@ -109,6 +111,56 @@ size_t message_query(uint8_t query[MESSAGE_QUERY_MOST], const uint8_t *name,
 		*at++ = tolower(name[i]);
 	ldns_write_uint32(at, (uint32_t)question->type << 16 | LDNS_RR_CLASS_IN);
 	return end_message(query, question, question->tcp ? DNS_QUERY_MOST : question->limit);
+}
+
+size_t message_plain(uint8_t plain[MESSAGE_QUERY_MOST], const uint8_t *query)
+{
+	const size_t end = question_end(query);
+	const size_t length = end + (LDNS_ARCOUNT(query) ? PACKET_OPT_SIZE : 0);
+
+	memcpy(plain, query, length);
+	LDNS_ID_SET(plain, 0);
+	for (size_t i = LDNS_HEADER_SIZE; i < end - 4; i++)
+		plain[i] = tolower(plain[i]);
+	if (length > end)
+		ldns_write_uint16(plain + length - 2, 0);
+	return length;
+}
+
+uint32_t message_age(uint8_t *response, size_t length, uint32_t seconds)
+{
+	struct span it = { .end = question_end(response) };
+	uint32_t least = UINT32_MAX;
+
+	while (span_next(&it, response, length)) {
+		uint8_t *ttl = response + it.fixed + 4;
+
+		if (it.type == LDNS_RR_TYPE_OPT)
+			continue;
+		ldns_write_uint32(ttl, MAX(ldns_read_uint32(ttl), seconds) - seconds);
+		least = MIN(least, ldns_read_uint32(ttl));
+	}
+	return least == UINT32_MAX ? 0 : least;
+}
+
+/* Other records may be pointed to. A caller chooses among SRV records by itself. */
+void message_shuffle(uint8_t *response, size_t length)
+{
+	const size_t first = question_end(response);
+	uint8_t held[2 + RECORD_FIXED + LDNS_IP6ADDRLEN];
+	struct span it = { .end = first };
+
+	for (size_t i = 0; i < LDNS_ANCOUNT(response) && span_next(&it, response, length); i++) {
+		const size_t size = it.end - it.owner;
+		uint8_t *other = response + first + random() % (i + 1) * size;
+
+		if ((it.type != LDNS_RR_TYPE_A && it.type != LDNS_RR_TYPE_AAAA) ||
+		    size > sizeof(held) || it.owner != first + i * size)
+			return;
+		memcpy(held, other, size);
+		memmove(other, response + it.owner, size);
+		memcpy(response + it.owner, held, size);
+	}
 }
 
 size_t message_cut(uint8_t *response, const struct question *question)

@@ -389,21 +389,19 @@ def test_a_restart_keeps_everything_and_a_death_ends_it():
     equal(member.paxosctl("kv", "get", "--prefix", "consul/").count(host.node), 0)
 
 
-def test_it_follows_what_others_do_to_its_node():
+def test_it_puts_back_what_others_remove():
     member, = members(1)
     host = client([member], "NodeTimeout = 1s", files={"web.json": WEB})
     put(host, "service/register", Name="db")
     member.ok("PUT", "/v1/catalog/deregister", {"Node": host.node, "ServiceID": "db"})
-    # Its mirror may still have the service, so the plan would change nothing.
-    put(host, "service/register", Name="db")
     until(lambda: passing(member, "db"))
     member.ok("PUT", "/v1/catalog/deregister", {"Node": host.node})
-    until(lambda: list(get(host, "services")) == ["web"] and passing(member))
+    until(lambda: passing(member, "db") and passing(member))
     together(*[partial(put, host, "service/register", Name=f"s{i}") for i in range(10)],
              *[partial(member.ok, "PUT", "/v1/catalog/register", {
                  "Node": host.node, "SkipNodeUpdate": True, "Service": {"Service": f"t{i}"}})
                for i in range(5)])
-    equal(len(member.ok("GET", f"/v1/catalog/node/{host.node}")["Services"]), 16)
+    equal(len(member.ok("GET", f"/v1/catalog/node/{host.node}")["Services"]), 17)
 
 
 def test_it_starts_and_checks_without_a_member():
@@ -420,7 +418,7 @@ def test_it_starts_and_checks_without_a_member():
     member.stop()
     until(lambda: monitor(host, "/health").status == 503)
     put(host, "check/pass/c?note=still")
-    equal(host.request("PUT", "/v1/agent/check/warn/c").status, 500)
+    put(host, "check/warn/c")
     until(lambda: not member.paxosctl("kv", "get", "--prefix", f"consul/alive/{host.node}"))
     member.start()
     until(lambda: host.alive() and stored(host) == {"c": "warning"})
