@@ -11,7 +11,7 @@ from pathlib import Path
 import testing
 from cases import cleanup
 from keys import METRICS, monitor
-from servers import SANITIZED, Gateway, Gateways, free_port
+from servers import SANITIZED, Gateway, Gateways, free_port, settings
 import pki
 
 
@@ -35,34 +35,40 @@ class Client(Gateway):
     def __init__(self, number, lines):
         super().__init__(Path.cwd(), number, SANITIZED, [METRICS, *lines])
         self.env = os.environ.copy()
-        self.node = f"client{number}"
+        self.node = settings(lines).get("NodeName", f"client{number}")
 
     def start(self, healthy=True):
         self.launch([self.program, self.config], lambda: "serving" in self.log() and (
             not healthy or monitor(self, "/health").status == 200), self.env)
 
 
-def members(count, *lines):
+def members(count, *lines, program=SANITIZED):
     Path.cwd().chmod(0o755)
     pki.issue("ca", "authority")
     pki.issue("server", "server", "ca")
     servers = list(cleanup.enter_context(Members(
         count, f"Certificate = {Path.cwd()}/server.pem", f"PrivateKey = {Path.cwd()}/server.key",
-        *lines, program=SANITIZED)))
+        *lines, program=program)))
     testing.started.extend(servers)
     return servers
 
 
-def client(servers, *lines, healthy=True, files=None):
+def client(servers, *lines, healthy=True, files=None, program=SANITIZED):
     places = ", ".join(server.place for server in servers)
     new = Client(len(testing.started) + 1,
                  [f"Servers = {places}", f"ServerCA = {Path.cwd()}/ca.pem", *lines])
+    new.program = program
     for name, text in (files or {}).items():
         (new.services / name).write_text(text)
     testing.started.append(new)
     cleanup.callback(new.stop)
     new.start(healthy)
     return new
+
+
+def catalog(member, host):
+    """The services of HOST, as the catalog has them."""
+    return (member.ok("GET", f"/v1/catalog/node/{host.node}") or {}).get("Services") or {}
 
 
 def in_use(host, servers):

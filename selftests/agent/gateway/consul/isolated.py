@@ -13,12 +13,15 @@ import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from types import SimpleNamespace
 
 import dns.message
 import dns.query
 
 from cases import cleanup, equal, main, start, until
+from clients import client, members
 from local import probes, put, reaches, stored
+from recursor import RECORDS, Recursor
 from servers import PATIENCE, PROGRAM, exchange
 from targets import grpc_server
 import pki
@@ -182,6 +185,25 @@ def test_without_descriptors_clients_are_turned_away_or_wait() -> None:
     assert gateway.alive()
     waiting.settimeout(PATIENCE)
     equal(str(dns.query.receive_tcp(waiting)[0].answer[0][0]), "127.0.0.1")
+
+
+def test_a_client_finds_all_members_by_one_name_through_itself() -> None:
+    servers = members(2, "Listen = 127.0.0.{member}:8500")
+    RECORDS["members.test."] = [("A", "127.0.0.1"), ("A", "127.0.0.2")]
+    # Waiting for itself would outlast the test.
+    Path("resolv.conf").write_text("nameserver 127.0.0.53\noptions timeout:30 attempts:5\n")
+    Path("nsswitch.conf").write_text("hosts: dns\n")
+    assert not ctypes.CDLL(None).unshare(CLONE_NEWNS)
+    subprocess.run(["mount", "--make-rprivate", "/"], check=True)
+    for name in "resolv.conf", "nsswitch.conf":
+        subprocess.run(["mount", "--bind", name, f"/etc/{name}"], check=True)
+        cleanup.callback(subprocess.run, ["umount", f"/etc/{name}"], check=True)
+    host = client([SimpleNamespace(place="http://members.test")], "AllowPlaintext = yes",
+                  "DNSListen = 127.0.0.53:53", f"DNSRecursor = {Recursor().address}")
+    for server in servers:
+        server.kill()
+        until(lambda: host.request("GET", "/v1/kv/a").status == 404)
+        server.start()
 
 
 main(globals(), isolated=True)
