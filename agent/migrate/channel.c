@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include "base/clock.h"
 #include "channel.h"
+#include "gateway/net/tls_chain.h"
 #include "gateway/net/tls_files.h"
 
 void channel_allow(struct channel *channel, uint32_t ms)
@@ -30,9 +31,8 @@ static int fail_tls(struct channel *channel, int code)
 	if (code == GNUTLS_E_FATAL_ALERT_RECEIVED)
 		why = gnutls_alert_get_name(gnutls_alert_get(channel->tls)) ?: "unknown alert";
 	if (code == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR &&
-	    !gnutls_certificate_verification_status_print(
-		    gnutls_session_get_verify_cert_status(channel->tls),
-		    GNUTLS_CRT_X509, &text, 0))
+	    !gnutls_certificate_verification_status_print(channel->distrust, GNUTLS_CRT_X509,
+							  &text, 0))
 		why = (const char *)text.data;
 	snprintf(channel->error, sizeof(channel->error), "TLS: %s", why);
 	gnutls_free(text.data);
@@ -115,6 +115,15 @@ static int ignore_usage(gnutls_session_t session, unsigned int type, unsigned in
 	return 0;
 }
 
+static int verify_server(gnutls_session_t session)
+{
+	struct channel *channel = gnutls_session_get_ptr(session);
+	gnutls_typed_vdata_st name = { GNUTLS_DT_DNS_HOSTNAME, (uint8_t *)channel->host, 0 };
+
+	return tls_chain_verify(session, &name, 1, &channel->distrust) ?:
+	       channel->distrust ? GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR : 0;
+}
+
 static int shake_hands(struct channel *channel)
 {
 	const gnutls_datum_t h2 = { (unsigned char *)"h2", 2 };
@@ -131,7 +140,8 @@ static int shake_hands(struct channel *channel)
 		code = gnutls_server_name_set(channel->tls, GNUTLS_NAME_DNS, host, strlen(host));
 	if (code)
 		return fail_tls(channel, code);
-	gnutls_session_set_verify_cert(channel->tls, host, 0);
+	gnutls_session_set_ptr(channel->tls, channel);
+	gnutls_session_set_verify_function(channel->tls, verify_server);
 	gnutls_handshake_set_hook_function(channel->tls, GNUTLS_HANDSHAKE_CERTIFICATE_PKT,
 					   GNUTLS_HOOK_POST, ignore_usage);
 	gnutls_transport_set_int(channel->tls, channel->fd);

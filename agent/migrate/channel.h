@@ -16,6 +16,7 @@
  * @http1: set by the caller: TLS does not offer HTTP/2
  * @authority: host and port, for HTTP
  * @host: the name that the server's certificate must have
+ * @distrust: what is wrong with that certificate, as GnuTLS's flags
  * @deadline: of all waiting, in ms
  */
 struct channel {
@@ -25,6 +26,7 @@ struct channel {
 	gnutls_session_t tls;
 	char authority[300];
 	char host[300];
+	unsigned int distrust;
 	uint64_t deadline;
 	char error[512];
 };

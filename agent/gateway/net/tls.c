@@ -101,6 +101,18 @@ static int verify_early(gnutls_session_t session, unsigned int type, unsigned in
 	return incoming ? verify(session) : 0;
 }
 
+/*
+ * GnuTLS ends the handshake if the client asks for a name with an underscore. No name matters here,
+ * so an extension without handlers takes the place of server_name, whose number is 0. GnuTLS accepts
+ * that only under a number that equals it in the 16 bits on the wire. Should it refuse, all other
+ * names still work.
+ */
+static void ignore_server_name(gnutls_session_t session)
+{
+	gnutls_session_ext_register(session, "ignored server_name", 1 << 16, GNUTLS_EXT_ANY, NULL,
+				    NULL, NULL, NULL, NULL, 0);
+}
+
 static int open_session(struct connection *connection)
 {
 	/* HTTP/2 carries only gRPC here, and gRPC clients offer nothing else. */
@@ -123,6 +135,7 @@ static int open_session(struct connection *connection)
 	gnutls_transport_set_pull_timeout_function(session, can_pull);
 	gnutls_transport_set_push_function(session, push);
 	gnutls_handshake_set_timeout(session, 0);	/* probation.c has the time-out */
+	ignore_server_name(session);
 	if (connection->wire->gateway->settings.client_ca[0]) {
 		gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUIRE);
 		/* Go's clients would withhold a certificate of another CA, hiding the cause. */
@@ -298,11 +311,13 @@ bool tls_is_open(const struct connection *connection)
 	return connection->tls->state == OPEN;
 }
 
-char *tls_subject(const struct connection *connection)
+const gnutls_datum_t *tls_certificate(const struct connection *connection)
 {
 	const struct tls *tls = connection->tls;
+	unsigned int n;
 
-	return tls->state == OPEN && tls->peer.n_chain ? tls_peer_subject(tls->session) : NULL;
+	return tls->state == OPEN && tls->peer.n_chain ?
+		       gnutls_certificate_get_peers(tls->session, &n) : NULL;
 }
 
 bool tls_now_revoked(const struct connection *connection)

@@ -8,6 +8,7 @@
  * behind where epoll cannot see it, and many records share one system call.
  */
 
+#include <gnutls/gnutls.h>
 #include "connection.h"
 
 /* Set the connection's @tls. False: out of memory. */
@@ -23,8 +24,8 @@ bool tls_take(struct connection *connection, const uint8_t *bytes, size_t length
 void tls_seal(struct connection *connection);
 /* Add close_notify to @sealed, once. False: there was nothing to add. */
 bool tls_close(struct connection *connection);
-/* The subject of the client's verified certificate as in RFC 4514, for free(); or NULL. */
-char *tls_subject(const struct connection *connection);
+/* The client's verified certificate in DER, or NULL. The connection owns it. */
+const gnutls_datum_t *tls_certificate(const struct connection *connection);
 /* Is the client's certificate in the current revocation list? Logs it if so. */
 bool tls_now_revoked(const struct connection *connection);
 /* If a handshake is under way, count and log that it has failed because of @why. */

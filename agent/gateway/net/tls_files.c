@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include "base/plain_text.h"
 #include "gateway/privsep/paths.h"
+#include "tls_chain.h"
 #include "tls_files.h"
 
 #define FILE_MIB    4
@@ -166,8 +167,7 @@ static int read_key(struct reading *reading, const struct settings *settings,
 		return fault(reading, "out of memory");
 	result = gnutls_x509_privkey_import2(key, &reading->content, GNUTLS_X509_FMT_PEM, NULL, 0);
 	if (result >= 0)
-		result = gnutls_certificate_set_x509_key(reading->files->credentials, chain, n,
-							 key);
+		result = tls_chain_use(reading->files->credentials, chain, n, key);
 	gnutls_x509_privkey_deinit(key);
 	if (result == GNUTLS_E_CERTIFICATE_KEY_MISMATCH)
 		return fault(reading, "the key does not match the first certificate in %s",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdlib.h>
 #include <string.h>
+#include "tls_chain.h"
 #include "tls_peer.h"
 
 #define NAME_MOST 1024
@@ -110,7 +111,7 @@ const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
 	seen = calloc(files->n_cas, sizeof(*seen));
 	if (!seen)
 		return "cannot be checked: out of memory";
-	result = gnutls_certificate_verify_peers(session, &purpose, 1, &status);
+	result = tls_chain_verify(session, &purpose, 1, &status);
 	for (i = 0; !result && i < n; i++) {
 		result = gnutls_x509_crt_init(&certificate);
 		if (result)
@@ -125,26 +126,6 @@ const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
 	}
 	free(seen);
 	return result ? "cannot be parsed" : status_text(status);
-}
-
-char *tls_peer_subject(gnutls_session_t session)
-{
-	unsigned int n = 0;
-	const gnutls_datum_t *sent = gnutls_certificate_get_peers(session, &n);
-	gnutls_x509_crt_t certificate;
-	gnutls_datum_t text;
-	char *subject = NULL;
-
-	if (!n || gnutls_x509_crt_init(&certificate))
-		return NULL;
-	if (!gnutls_x509_crt_import(certificate, sent, GNUTLS_X509_FMT_DER) &&
-	    !gnutls_x509_crt_get_dn3(certificate, &text, 0)) {
-		if (text.size <= NAME_MOST && !memchr(text.data, 0, text.size))
-			subject = strndup((const char *)text.data, text.size);
-		gnutls_free(text.data);
-	}
-	gnutls_x509_crt_deinit(certificate);
-	return subject;
 }
 
 bool tls_peer_revoked(const struct tls_peer *peer, const struct tls_files *files)

@@ -29,8 +29,6 @@ struct tls_peer {
  */
 const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
 			    const struct tls_files *files);
-/* See tls_subject(). The client of @session must have been verified. */
-char *tls_peer_subject(gnutls_session_t session);
 bool tls_peer_revoked(const struct tls_peer *peer, const struct tls_files *files);
 
 #endif

@@ -4,12 +4,17 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include "gateway/gateway.h"
 #include "gateway/net/tls.h"
+#include "gateway/store/group.h"
+#include "gateway/store/store.h"
 #include "identity.h"
 #include "options.h"
+#include "subject.h"
 
 #define SHA1_SIZE 20
 #define USER_MOST 1024
+#define JAVA_LEVEL 7	/* from this feature level on, no host runs release 1.6 */
 
 bool identity_has(const struct identity *identity, struct bytes scheme, struct bytes name)
 {
@@ -19,7 +24,7 @@ bool identity_has(const struct identity *identity, struct bytes scheme, struct b
 		if (bytes_are(scheme, identity->ids[i].scheme) &&
 		    bytes_are(name, identity->ids[i].name))
 			return true;
-	return false;
+	return identity->alias && bytes_are(scheme, "x509") && bytes_are(name, identity->alias);
 }
 
 /* Takes over @name. */
@@ -39,9 +44,27 @@ static bool identity_append(struct identity *identity, const char *scheme, char 
 	return true;
 }
 
+/*
+ * New ACLs get Java's spelling, unless it is the same for different subjects, or some gateway
+ * might not know it.
+ */
+static bool identity_add_x509(struct identity *identity, const gnutls_datum_t *certificate,
+			      struct store *store)
+{
+	const struct subject subject = subject_of(certificate);
+	const bool java = subject.java && *subject.java &&
+			  !strstr(subject.java, SUBJECT_UNREADABLE) &&
+			  store_group(store)->level >= JAVA_LEVEL;
+	char *name = java ? subject.java : subject.gnutls;
+	const bool added = !name || identity_append(identity, "x509", name);
+
+	identity->alias = java ? subject.gnutls : subject.java;
+	return added;
+}
+
 bool identity_begin(struct identity *identity, const struct connection *connection)
 {
-	char *subject = connection->tls ? tls_subject(connection) : NULL;
+	const gnutls_datum_t *certificate = connection->tls ? tls_certificate(connection) : NULL;
 	union address address = { .any.sa_family = AF_UNSPEC };
 	socklen_t length = sizeof(address);
 
@@ -54,7 +77,8 @@ bool identity_begin(struct identity *identity, const struct connection *connecti
 		};
 	else if (address.any.sa_family == AF_INET || address.any.sa_family == AF_INET6)
 		identity->address = address;
-	return !subject || identity_append(identity, "x509", subject);
+	return !certificate ||
+	       identity_add_x509(identity, certificate, connection->wire->gateway->store);
 }
 
 void identity_end(struct identity *identity)
@@ -62,6 +86,7 @@ void identity_end(struct identity *identity)
 	while (identity->n_ids)
 		free(identity->ids[--identity->n_ids].name);
 	free(identity->ids);
+	free(identity->alias);
 }
 
 /* "user:password" becomes "user:" and the SHA-1 of all of it in base64. */
@@ -91,7 +116,8 @@ bool identity_add(struct identity *identity, struct bytes scheme, struct bytes s
 	if (bytes_are(scheme, "digest"))
 		return identity_add_digest(identity, secret);
 	if (bytes_are(scheme, "x509"))
-		return identity->n_ids && !strcmp(identity->ids[0].scheme, "x509");
+		return identity->alias ||
+		       (identity->n_ids && !strcmp(identity->ids[0].scheme, "x509"));
 	return bytes_are(scheme, "ip");
 }
 

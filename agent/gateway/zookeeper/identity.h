@@ -18,6 +18,7 @@ struct id {
 
 /*
  * @address: without a family on a unix socket. @super: it has SuperDigest's password.
+ * @alias: another spelling of its x509 id, which ACLs may name but "auth" does not store; or NULL.
  * @sasl: it has logged in with SASL.
  * @sasl_super: it is the SASL user "super", who matches every id of the scheme sasl.
  */
@@ -25,6 +26,7 @@ struct identity {
 	union address address;
 	struct id *ids;
 	unsigned int n_ids;
+	char *alias;
 	bool super, sasl, sasl_super;
 };
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "gateway/etcd/auth/messages.h"
+#include "gateway/net/tls_chain.h"
 #include "migrate/show.h"
 #include "remote.h"
 
@@ -81,6 +82,21 @@ static void check_readable(const char *path)
 		err(EXIT_FAILURE, "%s", path);
 }
 
+/* Returns 0, or an error of GnuTLS. What it allocates lasts until the program exits. */
+static int load_pair(gnutls_certificate_credentials_t credentials, const struct access *access)
+{
+	gnutls_datum_t certificates, secret;
+	gnutls_x509_privkey_t key;
+	gnutls_x509_crt_t *chain;
+	unsigned int n;
+
+	return gnutls_load_file(access->cert, &certificates) ?:
+	       gnutls_x509_crt_list_import2(&chain, &n, &certificates, GNUTLS_X509_FMT_PEM, 0) ?:
+	       gnutls_load_file(access->key, &secret) ?: gnutls_x509_privkey_init(&key) ?:
+	       gnutls_x509_privkey_import2(key, &secret, GNUTLS_X509_FMT_PEM, NULL, 0) ?:
+	       tls_chain_use(credentials, chain, n, key);
+}
+
 static gnutls_certificate_credentials_t load_credentials(const struct access *access)
 {
 	gnutls_certificate_credentials_t credentials;
@@ -100,8 +116,7 @@ static gnutls_certificate_credentials_t load_credentials(const struct access *ac
 		errx(EXIT_FAILURE, "%s has no certificate in PEM format", access->cacert);
 	if (!access->cert)
 		return credentials;
-	code = gnutls_certificate_set_x509_key_file(credentials, access->cert, access->key,
-						    GNUTLS_X509_FMT_PEM);
+	code = load_pair(credentials, access);
 	if (code < 0)
 		errx(EXIT_FAILURE, "%s and %s: %s", access->cert, access->key,
 		     gnutls_strerror(code));

@@ -34,11 +34,23 @@ extendedKeyUsage = clientAuth
 keyUsage = keyEncipherment,dataEncipherment
 extendedKeyUsage = serverAuth,clientAuth
 subjectAltName = IP:127.0.0.1
+[underscore]
+subjectAltName = DNS:store_1
+# These do not say which key of their CA has signed them.
+[unmarked]
+authorityKeyIdentifier = none
+subjectAltName = IP:127.0.0.1,DNS:localhost
+[unmarked_server]
+authorityKeyIdentifier = none
+extendedKeyUsage = serverAuth
+[unmarked_authority]
+authorityKeyIdentifier = none
+basicConstraints = critical,CA:TRUE
 """
 
 
-def openssl(words):
-    done = subprocess.run(["openssl", *words.split()], capture_output=True, text=True)
+def openssl(words, *more):
+    done = subprocess.run(["openssl", *words.split(), *more], capture_output=True, text=True)
     assert not done.returncode, done.stderr
 
 
@@ -50,14 +62,14 @@ def read(*names):
     return "".join(pathlib.Path(name).read_text() for name in names)
 
 
-def issue(name, kind, ca=None, key=EC, dates="-days 2"):
+def issue(name, kind, ca=None, key=EC, dates="-days 2", subject=None):
     """Write NAME.pem and NAME.key. KIND is a section of CONFIG."""
     issued[name] = next(serials)
     write("openssl.cnf", CONFIG)
     write("index", "")
     write("serial", f"{issued[name]:X}\n")
     openssl(f"genpkey {key} -out {name}.key")
-    openssl(f"req -new -key {name}.key -subj /CN={name} -out request")
+    openssl(f"req -new -key {name}.key -out request -subj", subject or f"/CN={name}")
     signer = f"-cert {ca}.pem -keyfile {ca}.key" if ca else f"-selfsign -keyfile {name}.key"
     openssl(f"ca -batch -notext -config openssl.cnf {signer} {dates} -extensions {kind} "
             f"-in request -out {name}.pem")

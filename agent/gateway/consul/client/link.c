@@ -6,6 +6,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 #include "gateway/consul/options.h"
+#include "gateway/net/tls_chain.h"
 #include "gateway/net/tls_files.h"
 #include "remote.h"
 
@@ -31,6 +32,7 @@ struct link {
 	struct remote *remote;
 	sd_event_source *source;
 	gnutls_session_t session;
+	unsigned int distrust;	/* why the member's certificate was refused */
 	struct tls_files *files;
 	struct timer timer;
 	struct parser parser;
@@ -256,7 +258,7 @@ void link_pause(struct link *link, bool paused)
 /* Valid until the next call. */
 static const char *tls_trouble(gnutls_session_t session, int error)
 {
-	const unsigned int status = gnutls_session_get_verify_cert_status(session);
+	const unsigned int status = ((struct link *)gnutls_session_get_ptr(session))->distrust;
 	static char text[128];
 
 	if (error == GNUTLS_E_FATAL_ALERT_RECEIVED) {
@@ -446,11 +448,27 @@ static int link_ready(sd_event_source *source, int fd, uint32_t revents, void *c
 	return 0;
 }
 
+static const char *link_server_name(const struct link *link)
+{
+	return options.server_name[0] ? options.server_name : link->server->host;
+}
+
+static int link_verify(gnutls_session_t session)
+{
+	struct link *link = gnutls_session_get_ptr(session);
+	/* The same CA signs the certificates of clients, which must not pass for a member's. */
+	gnutls_typed_vdata_st checks[] = {
+		{ GNUTLS_DT_DNS_HOSTNAME, (uint8_t *)link_server_name(link), 0 },
+		{ GNUTLS_DT_KEY_PURPOSE_OID, (uint8_t *)GNUTLS_KP_TLS_WWW_SERVER, 0 },
+	};
+
+	return tls_chain_verify(session, checks, 2, &link->distrust) ?:
+	       link->distrust ? GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR : 0;
+}
+
 static bool link_secure(struct link *link)
 {
-	const char *name = options.server_name[0] ? options.server_name : link->server->host;
-	static gnutls_typed_vdata_st checks[SERVERS_MAX][2];
-	gnutls_typed_vdata_st *check = checks[link->server->number];
+	const char *name = link_server_name(link);
 
 	if (gnutls_init(&link->session, GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL |
 					GNUTLS_NO_TICKETS | GNUTLS_FORCE_CLIENT_CERT))
@@ -458,12 +476,8 @@ static bool link_secure(struct link *link)
 	link->files = consul->wire->tls_files;
 	link->files->users++;
 	gnutls_transport_set_int(link->session, link->fd);
-	/* The same CA signs the certificates of clients, which must not pass for a member's. */
-	check[0] = (gnutls_typed_vdata_st){ GNUTLS_DT_DNS_HOSTNAME, (uint8_t *)name, 0 };
-	check[1] = (gnutls_typed_vdata_st){
-		GNUTLS_DT_KEY_PURPOSE_OID, (uint8_t *)GNUTLS_KP_TLS_WWW_SERVER, 0
-	};
-	gnutls_session_set_verify_cert2(link->session, check, 2, 0);
+	gnutls_session_set_ptr(link->session, link);
+	gnutls_session_set_verify_function(link->session, link_verify);
 	return !gnutls_priority_set(link->session, link->files->priority) &&
 	       !gnutls_credentials_set(link->session, GNUTLS_CRD_CERTIFICATE,
 				       link->files->credentials) &&

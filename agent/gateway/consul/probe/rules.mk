@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 PROGRAMS += $(B)/paxos-consul-probe
 
-CONSUL_PROBE_SOURCES := $(wildcard agent/gateway/consul/probe/*.c) agent/gateway/consul/url.c
+CONSUL_PROBE_SOURCES := $(wildcard agent/gateway/consul/probe/*.c) agent/gateway/consul/url.c \
+	agent/gateway/net/tls_chain.c
 CONSUL_PROBE_LIBS := -lcurl -lgnutls -ljansson
 
 $(B)/paxos-consul-probe: $(call fast,$(CONSUL_PROBE_SOURCES))

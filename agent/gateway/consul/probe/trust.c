@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include "base/clock.h"
+#include "gateway/net/tls_chain.h"
 #include "trust.h"
 
 #if CURL_AT_LEAST_VERSION(7, 80, 0)
@@ -63,6 +64,7 @@ static bool refuse(struct trust *trust, const char *why)
 static bool verify(struct trust *trust, gnutls_session_t session, const char *name)
 {
 	gnutls_certificate_credentials_t trusted = authorities();
+	gnutls_typed_vdata_st check = { GNUTLS_DT_DNS_HOSTNAME, (unsigned char *)name, 0 };
 	unsigned int status = 0;
 	gnutls_datum_t why;
 	void *own;
@@ -74,7 +76,7 @@ static bool verify(struct trust *trust, gnutls_session_t session, const char *na
 		gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, trusted);
 	if (error)
 		return refuse(trust, gnutls_strerror(error));
-	error = gnutls_certificate_verify_peers3(session, name, &status);
+	error = tls_chain_verify(session, &check, 1, &status);
 	gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, own);
 	if (!error && !status)
 		return true;

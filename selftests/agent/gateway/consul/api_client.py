@@ -522,6 +522,18 @@ def test_both_sides_check_certificates():
     until(host.alive)
 
 
+def test_all_server_cas_of_one_name_count() -> None:
+    member, = members(1)
+    pki.issue("namesake", "authority", subject="/CN=ca")
+    member.stop()
+    pki.issue("server", "unmarked", "ca")
+    member.start()
+    pki.write("ca.pem", pki.read("ca.pem", "namesake.pem"))
+    host = client([member], healthy=False)
+    until(lambda: host.alive() or "cannot use the member" in host.log())
+    assert "certificate" not in host.log()
+
+
 def test_the_members_tokens_apply():
     member, = members(1, "ACLDefaultPolicy = deny")
     root = {"X-Consul-Token": member.ok("PUT", "/v1/acl/bootstrap")["SecretID"]}

@@ -123,7 +123,9 @@ def test_checks_verify_servers_and_read_the_cas_only_when_they_change() -> None:
         pki.issue(f"{ca}-rsa", "kubernetes", ca, key="-algorithm RSA")
     Path("certs").mkdir()
     bundle = Path("certs/ca-certificates.crt")
-    bundle.write_text(pki.read("ca.pem") + "#\n" * 50_000)
+    pki.issue("namesake", "authority", subject="/CN=ca")
+    pki.issue("unmarked", "unmarked", "ca")
+    bundle.write_text(pki.read("ca.pem", "namesake.pem") + "#\n" * 50_000)
     assert not ctypes.CDLL(None).unshare(CLONE_NEWNS)
     subprocess.run("mount --make-rprivate / && mount --bind certs /etc/ssl/certs", shell=True,
                    check=True)
@@ -134,6 +136,7 @@ def test_checks_verify_servers_and_read_the_cas_only_when_they_change() -> None:
     grpc = {"GRPC": grpc_server("ca-server"), "GRPCUseTLS": True}
     passing: dict[str, dict[str, object]] = {
         "good": {"HTTP": f"https://{good}/good"}, "grpc": grpc,
+        "namesake": {"HTTP": f"https://{https_server('unmarked')}/"},
         "usage": {"HTTP": f"https://{usage}/"}, "usage_12": {"HTTP": f"https://{usage_12}/"},
         "named": {"HTTP": f"https://{good}/?/named", "TLSServerName": "localhost"},
         "skipped": {"HTTP": f"https://{old}/skipped", "TLSServerName": "a.test",

@@ -136,6 +136,7 @@ struct request {
  */
 struct fake {
 	unsigned int members, groups, restores;
+	bool upgrading;
 	u16 log_family, kv_family;
 	unsigned int pairs_max;
 	bool brief;

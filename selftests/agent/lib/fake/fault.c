@@ -185,6 +185,10 @@ int faults_order(u8 member, const char *order)
 		fake.restores++;
 		return host->hits;
 	}
+	if (!strcmp(order, "upgrading")) {
+		fake.upgrading = true;
+		return host->hits;
+	}
 	if (!strcmp(order, "none")) {
 		host->n_rules = 0;
 		return host->hits;

@@ -102,7 +102,7 @@ static struct nlmsghdr *describe(const struct request *request, u32 group)
 	mnl_attr_put_u64(answer, PAXOS_A_FIRST, replica_first(replica));
 	mnl_attr_put_u64(answer, PAXOS_A_SLOT, group_commit(replica, self));
 	mnl_attr_put_u64(answer, PAXOS_A_COMMIT, group_commit(replica, self));
-	mnl_attr_put_u8(answer, PAXOS_A_LEVEL, KV_VERSION);
+	mnl_attr_put_u8(answer, PAXOS_A_LEVEL, KV_VERSION - fake.upgrading);
 	for (id = 1; id <= fake.members; id++) {
 		nest = mnl_attr_nest_start(answer, PAXOS_A_MEMBER);
 		mnl_attr_put_u8(answer, PAXOS_A_MEMBER_ID, id);
