@@ -8,6 +8,7 @@
 #include "migrate/show.h"
 
 #define NO_GRPC "no gRPC response. Is the scheme right, http or https?"
+#define REFUSALS_MAX 10	/* of one call */
 
 /* What precedes each gRPC message. */
 struct frame {
@@ -25,14 +26,14 @@ static ssize_t give_body(nghttp2_session *session, int32_t stream, uint8_t *byte
 			 size_t length, uint32_t *flags, nghttp2_data_source *source,
 			 void *context)
 {
-	struct buffer *request = source->ptr;
+	struct client *client = context;
 
-	if (length >= request->length) {
-		length = request->length;
+	if (length >= client->request.length - client->sent) {
+		length = client->request.length - client->sent;
 		*flags |= NGHTTP2_DATA_FLAG_EOF;
 	}
-	memcpy(bytes, buffer_at(request), length);
-	buffer_drop(request, length);
+	memcpy(bytes, buffer_at(&client->request) + client->sent, length);
+	client->sent += length;
 	return length;
 }
 
@@ -70,6 +71,8 @@ static int end_stream(nghttp2_session *session, int32_t stream, uint32_t code,
 {
 	struct client *client = context;
 
+	/* libnghttp2 also gives this code to a stream that came too late for a GOAWAY. */
+	client->refused = code == NGHTTP2_REFUSED_STREAM && client->status < 0;
 	client->stream = 0;
 	return 0;
 }
@@ -102,6 +105,7 @@ void client_disconnect(struct client *client)
 {
 	nghttp2_session_del(client->session);
 	client->session = NULL;
+	client->stream = 0;
 	channel_close(&client->channel);
 }
 
@@ -125,20 +129,20 @@ static ssize_t receive(struct client *client, bool wait)
 	if (length < 0)
 		return fail(client, client->channel.error);
 	if (nghttp2_session_mem_recv(client->session, bytes, length) < 0 ||
-	    !nghttp2_session_want_read(client->session))
+	    (client->stream && !nghttp2_session_want_read(client->session)))
 		return fail(client, client->status == GRPC_RESOURCE_EXHAUSTED ?
 				    "the response is too large" : NO_GRPC);
 	return length;
 }
 
-/* A server or a proxy may have closed the connection while it was idle. */
+/* A server or a proxy may have closed the connection, or announced that with a GOAWAY. */
 static bool is_connected(struct client *client)
 {
 	ssize_t length = client->session ? 1 : -1;
 
 	while (length > 0)
 		length = receive(client, false);
-	return !length;
+	return !length && nghttp2_session_want_read(client->session);
 }
 
 static nghttp2_nv header(const char *name, const char *value)
@@ -148,7 +152,7 @@ static nghttp2_nv header(const char *name, const char *value)
 
 static int exchange(struct client *client, const char *path)
 {
-	const nghttp2_data_provider body = { { .ptr = &client->request }, give_body };
+	const nghttp2_data_provider body = { .read_callback = give_body };
 	const nghttp2_nv headers[] = {
 		header(":method", "POST"),
 		header(":scheme", client->channel.tls ? "https" : "http"),
@@ -160,15 +164,22 @@ static int exchange(struct client *client, const char *path)
 	};
 	const size_t n = sizeof(headers) / sizeof(headers[0]) - !client->token;
 
+	client->sent = 0;
 	fail(client, NO_GRPC);
 	channel_allow(&client->channel, client->call_ms);
 	client->stream = nghttp2_submit_request(client->session, NULL, headers, n, &body, NULL);
 	if (client->stream < 0)
 		return fail(client, nghttp2_strerror(client->stream));
-	while (client->stream)
-		if (transmit(client) || (client->stream && receive(client, true) < 0))
+	while (client->stream) {
+		if (transmit(client)) {
+			/* A GOAWAY may have come before the connection was closed. */
+			is_connected(client);
 			return -1;
-	return 0;
+		}
+		if (client->stream && receive(client, true) < 0)
+			return -1;
+	}
+	return client->refused ? fail(client, "the server keeps refusing the request") : 0;
 }
 
 static void encode(struct buffer *to, const struct message *message, const void *request)
@@ -206,15 +217,22 @@ static void *decode(struct client *client, const struct message *message)
 
 void *client_call(struct client *client, const struct rpc *rpc, const void *request)
 {
+	unsigned int refusals = 0;
+
 	/* The request may point into the last response. */
 	encode(&client->request, rpc->request, request);
-	buffer_drop(&client->body, client->body.length);
-	client->status = -1;
 	if (!is_connected(client))
 		client_disconnect(client);
-	if ((!client->session && dial(client)) || exchange(client, rpc->path)) {
+	for (;;) {
+		buffer_drop(&client->body, client->body.length);
+		client->status = -1;
+		client->refused = false;
+		if ((client->session || !dial(client)) && !exchange(client, rpc->path))
+			break;
 		client_disconnect(client);
-		return NULL;
+		/* RFC 9113, 8.7: even a write may be repeated then. */
+		if (!client->refused || ++refusals == REFUSALS_MAX)
+			return NULL;
 	}
 	return client->status == GRPC_OK ? decode(client, rpc->response) : NULL;
 }

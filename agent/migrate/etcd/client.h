@@ -22,7 +22,8 @@ struct rpc {
  * struct client - connects when needed. The caller sets the fields up to @token
  * @token: sent with each call, unless NULL
  * @stream: of the current call; 0: it has ended
- * @request: what is left to send of it
+ * @request: its body, of which @sent bytes were sent
+ * @refused: the server has not processed it, and never will
  * @body: of the last response
  * @arena: what was decoded from @body
  * @status: enum grpc_status of the last call; -1: there was no gRPC response
@@ -37,6 +38,8 @@ struct client {
 	nghttp2_session *session;
 	int32_t stream;
 	struct buffer request;
+	size_t sent;
+	bool refused;
 	struct buffer body;
 	struct arena *arena;
 	int status;

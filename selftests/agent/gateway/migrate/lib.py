@@ -3,12 +3,15 @@
 import contextlib
 import os
 import socket
+import struct
 import subprocess
 import sys
 import tempfile
 import threading
 import time
+from collections.abc import Iterator
 from signal import SIGKILL, SIGTERM
+from typing import BinaryIO
 
 import grpc
 from etcd3 import etcdrpc as rpc
@@ -204,6 +207,49 @@ def relay(server, marker, action):
                 end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             for way in (near, far, False), (far, near, True):
                 threading.Thread(target=copy, args=way, daemon=True).start()
+    threading.Thread(target=accept, daemon=True).start()
+    return f"127.0.0.1:{door.getsockname()[1]}"
+
+
+def impatient(server: Server, requests: int, late: bool) -> str:
+    """An endpoint for SERVER that ends each connection with a GOAWAY after so many REQUESTS, as
+    nginx does. If it is LATE, one more request has come by then, and is dropped."""
+    door = socket.create_server(("127.0.0.1", 0))
+
+    def frames(stream: BinaryIO) -> Iterator[bytes]:
+        while head := stream.read(9):
+            yield head + stream.read(int.from_bytes(head[:3], "big"))
+
+    def answers(far: socket.socket, near: socket.socket, lock: threading.Lock) -> None:
+        with contextlib.suppress(OSError):
+            for frame in frames(far.makefile("rb")):
+                with lock:
+                    near.sendall(frame)
+
+    def serve(near: socket.socket) -> None:
+        last, lock, stream = 2 * requests - 1, threading.Lock(), near.makefile("rb")
+        with contextlib.suppress(OSError), near, stream, \
+                socket.create_connection(("127.0.0.1", server.port)) as far:
+            for end in near, far:
+                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if not (preface := stream.read(24)).startswith(b"PRI"):
+                return
+            far.sendall(preface)
+            # The server's SETTINGS must come first.
+            settings = far.recv(9, socket.MSG_WAITALL)
+            near.sendall(settings + far.recv(settings[2], socket.MSG_WAITALL))
+            threading.Thread(target=answers, args=(far, near, lock), daemon=True).start()
+            for frame in frames(stream):
+                number = int.from_bytes(frame[5:9], "big")
+                if frame[3] == 1 and number == last + 2 * late:     # HEADERS
+                    with lock:
+                        near.sendall(struct.pack(">HBBBIII", 0, 8, 7, 0, 0, max(last, 0), 0))
+                if number <= max(last, 0):
+                    far.sendall(frame)
+
+    def accept() -> None:
+        while True:
+            threading.Thread(target=serve, args=door.accept()[:1], daemon=True).start()
     threading.Thread(target=accept, daemon=True).start()
     return f"127.0.0.1:{door.getsockname()[1]}"
 

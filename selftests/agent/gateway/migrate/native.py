@@ -12,8 +12,8 @@ import socket
 import subprocess
 import time
 
-from lib import (DEBIAN, MIB, PATIENT, TRIXIE, Etcd, Member, directory, free_port, main, meanwhile,
-                 migrate, relay, rpc, run, start, write)
+from lib import (DEBIAN, MIB, PATIENT, TRIXIE, Etcd, Member, directory, free_port, impatient,
+                 main, meanwhile, migrate, relay, rpc, run, start, write)
 
 
 def small(release=TRIXIE, *flags, **more):
@@ -139,6 +139,18 @@ def endpoints_that_do_not_answer_are_skipped():
         member.imports(f"{closed},http://{etcd.url}/", says="Connection refused")
 
 
+def a_goaway_is_no_failure() -> None:
+    source = small()
+    source.put(b"large", b"x" * MIB, source.grant(1))
+    for requests, late in (1, False), (2, True):
+        url, copy = impatient(source, requests, late), Etcd()
+        assert "marker" in run(TRIXIE + "/etcdctl", "--endpoints", url, "get", "a", env=PATIENT).stdout
+        migrate("export", "--allow-older-revisions", "--endpoints", url,
+                impatient(copy, requests, late), says="verified 42 keys and 1 leases")
+        assert {pair.version for pair in copy.pairs().values()} == {1}
+    Member().imports(impatient(source, 0, True), status=1, says="keeps refusing")
+
+
 def an_endpoint_may_be_a_unix_socket():
     path = directory() + "/etcd"
     small(also=f",unix://{path}")
@@ -220,6 +232,25 @@ def tls_is_verified_both_ways():
         migrate(*member.words(url)[:-2], "--allow-v2-keys", says="verified 42 keys", env=dict(
             ETCDCTL_ENDPOINTS=f"https://{url}", ETCDCTL_CACERT=ca, ETCDCTL_CERT=own,
             ETCDCTL_KEY=own + ".key"))
+
+
+def cas_may_share_a_name_and_chains_may_fork() -> None:
+    """Two roots have signed the client's CA, and etcd knows only the second."""
+    ca, namesake, other = certificate("ca"), certificate("ca"), certificate("other")
+    own = certificate("server", "-CA", ca, "-CAkey", ca + ".key", "-addext", "subjectAltName=IP:127.0.0.1",
+                      "-addext", "authorityKeyIdentifier=none")
+    middle = certificate("middle", "-CA", other, "-CAkey", other + ".key")
+    crossed = run("openssl", "req", "-x509", "-key", middle + ".key", "-subj", "/CN=middle",
+                  "-CA", ca, "-CAkey", ca + ".key").stdout
+    client = certificate("client", "-CA", middle, "-CAkey", middle + ".key")
+    url = f"127.0.0.1:{free_port()}"
+    small(TRIXIE, "--cert-file", own, "--key-file", own + ".key", "--client-cert-auth",
+          "--trusted-ca-file", ca, also=f",https://{url}")
+    pair = "--cert", write(run("cat", client, middle).stdout + crossed), "--key", client + ".key"
+    words = "--cacert", write(run("cat", ca, namesake).stdout), *pair
+    run(TRIXIE + "/etcdctl", "--endpoints", f"https://{url}", *words, "get", "a", env=PATIENT)
+    Member().imports(url, "--cacert", namesake, *pair, status=1, says="NOT trusted")
+    Member().imports(url, *words, says="verified 41 keys")
 
 
 def permissions(etcd):
@@ -333,6 +364,7 @@ main((every_kind_of_key_is_imported, a_long_key_is_imported,
       an_empty_etcd_is_imported_once,
       a_page_that_is_too_large_is_read_in_parts, what_paxos_cannot_store_is_named,
       mistakes_are_refused_before_etcd_is_asked, endpoints_that_do_not_answer_are_skipped,
+      a_goaway_is_no_failure, cas_may_share_a_name_and_chains_may_fork,
       an_endpoint_may_be_a_unix_socket,
       writes_during_an_import_are_noticed, a_lease_may_end_during_an_import,
       damage_is_found_before_anything_is_written, an_interrupted_import_leaves_nothing,
