@@ -183,6 +183,7 @@ static const struct field hash_kv_response_fields[] = {
 	PART(api_hash_kv_response, header, "header", 1, api_response_header),
 	ONE(api_hash_kv_response, hash, "hash", 2, UINT32),
 	ONE(api_hash_kv_response, compact_revision, "compact_revision", 3, INT64),
+	ONE(api_hash_kv_response, hash_revision, "hash_revision", 4, INT64),
 };
 MESSAGE(api_hash_kv_response, hash_kv_response_fields);
 
@@ -340,6 +341,12 @@ MESSAGE(api_health_response, health_response_fields);
 
 const struct message api_status_request = { .size = sizeof(struct api_status_request) };
 
+static const struct field downgrade_info_fields[] = {
+	ONE(api_downgrade_info, enabled, "enabled", 1, BOOL),
+	ONE(api_downgrade_info, target_version, "targetVersion", 2, STRING),
+};
+MESSAGE(api_downgrade_info, downgrade_info_fields);
+
 static const struct field status_response_fields[] = {
 	PART(api_status_response, header, "header", 1, api_response_header),
 	ONE(api_status_response, version, "version", 2, STRING),
@@ -351,6 +358,9 @@ static const struct field status_response_fields[] = {
 	MANY(api_status_response, errors, "errors", 8, STRING),
 	ONE(api_status_response, db_size_in_use, "dbSizeInUse", 9, INT64),
 	ONE(api_status_response, is_learner, "isLearner", 10, BOOL),
+	ONE(api_status_response, storage_version, "storageVersion", 11, STRING),
+	ONE(api_status_response, db_size_quota, "dbSizeQuota", 12, INT64),
+	PART(api_status_response, downgrade_info, "downgradeInfo", 13, api_downgrade_info),
 };
 MESSAGE(api_status_response, status_response_fields);
 

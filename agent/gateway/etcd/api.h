@@ -206,6 +206,7 @@ struct api_hash_kv_response {
 	struct api_response_header *header;
 	uint32_t hash;
 	int64_t compact_revision;
+	int64_t hash_revision;
 };
 
 struct api_hash_response {
@@ -346,6 +347,11 @@ struct api_status_request {
 	bool nothing;
 };
 
+struct api_downgrade_info {
+	bool enabled;
+	struct bytes target_version;
+};
+
 struct api_status_response {
 	struct api_response_header *header;
 	struct bytes version;
@@ -357,6 +363,9 @@ struct api_status_response {
 	struct list errors;	/* of struct bytes */
 	int64_t db_size_in_use;
 	bool is_learner;
+	struct bytes storage_version;
+	int64_t db_size_quota;
+	struct api_downgrade_info *downgrade_info;
 };
 
 struct api_lock_request {
@@ -453,6 +462,7 @@ extern const struct message api_alarm_response;
 extern const struct message api_health_request;
 extern const struct message api_health_response;
 extern const struct message api_status_request;
+extern const struct message api_downgrade_info;
 extern const struct message api_status_response;
 extern const struct message api_lock_request;
 extern const struct message api_lock_response;

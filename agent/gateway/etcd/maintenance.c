@@ -48,6 +48,11 @@ static void answer_status(struct store_call *ask,
 			.at = (const uint8_t *)API_VERSION,
 			.length = sizeof(API_VERSION) - 1,
 		},
+		.storage_version = {
+			.at = (const uint8_t *)API_SERIES ".0",
+			.length = sizeof(API_SERIES ".0") - 1,
+		},
+		.downgrade_info = &(struct api_downgrade_info){},
 		.errors.items = errors,
 		.leader = group->leader,
 		.raft_term = group->term,
@@ -62,6 +67,7 @@ static void answer_status(struct store_call *ask,
 				      group->commit : response.raft_applied_index;
 	response.header = answer_header(gateway, answer->revision);
 	response.db_size = answer->info.used;
+	response.db_size_quota = answer->info.limit;
 	response.db_size_in_use = alarm_in_use(answer);
 	if (!group->leader)
 		errors[response.errors.n++] = no_leader;
@@ -189,6 +195,7 @@ static void take_hash(struct range *range, const struct paxos_result *answer)
 	if (answer_failed(range->call, answer))
 		return;
 	hashing->info.hash.hash = hashing->hash;
+	hashing->info.hash.hash_revision = range->revision;
 	ask_info(range->call, &hashing->info, answer_hash_kv);
 }
 

@@ -14,6 +14,9 @@ a_healthy_host_says_so() {
 	serve 1 ops
 	[ "$(page /version)" = '{"etcdserver":"3.5.30","etcdcluster":"3.5.0"} 200' ]
 	[ "$(status_of version)" = 3.5.30 ]
+	[ "$(status_of storageVersion)" = 3.5.0 ]
+	[ "$(status_of dbSizeQuota)" = "$(metric etcd_server_quota_backend_bytes)" ]
+	post maintenance/status | grep -F '"downgradeInfo":{}'
 	[ "$(page /health)" = '{"health":"true","reason":""} 200' ]
 	[ "$(page '/health?serializable=true')" = '{"health":"true","reason":""} 200' ]
 	[ "$(page /livez)" = $'ok\n 200' ]

@@ -539,7 +539,7 @@ static void test_rest(void **state)
 	kernel_put("p/a", "1");
 	hash = strstr(client_ask("HashKV", &past), "hash=");
 	assert_non_null(hash);
-	assert_non_null(strstr(hash, " compact_revision=-1;"));
+	assert_non_null(strstr(hash, " compact_revision=-1 hash_revision=11;"));
 	snprintf(before, sizeof(before), "%.*s", (int)strcspn(hash, " "), hash);
 	kernel_put("q", "others'");
 	assert_non_null(strstr(client_ask("Hash", &past), before));
