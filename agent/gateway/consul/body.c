@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <strings.h>
+#include "base/utf8.h"
 #include "body.h"
 #include "gateway/buffer.h"
 
@@ -43,17 +44,79 @@ static void quote_large_numbers(struct buffer *out, struct bytes text)
 	}
 }
 
+void body_clean(char *text, size_t length)
+{
+	size_t i, n;
+
+	for (i = 0; i < length; i += n ?: 1) {
+		n = utf8_length((const uint8_t *)text + i, length - i);
+		if (!n || !text[i])
+			text[i] = '?';
+	}
+}
+
+/* What the escape \uXXXX at @at stands for, or -1. */
+static long escaped_unit(const char *at, const char *end)
+{
+	char digits[5] = "";
+
+	if (end - at < 6 || memcmp(at, "\\u", 2))
+		return -1;
+	memcpy(digits, at + 2, 4);
+	return strspn(digits, DIGITS "abcdefABCDEF") == 4 ? strtol(digits, NULL, 16) : -1;
+}
+
+/* Clean the inside of a JSON string, including escapes of NUL and of half a surrogate pair. */
+static void clean_string(char *at, const char *end)
+{
+	long unit;
+
+	body_clean(at, end - at);
+	for (; at < end; at += 1 + (*at == '\\')) {
+		unit = escaped_unit(at, end);
+		if (unit >> 10 == 0xd800 >> 10 && escaped_unit(at + 6, end) >> 10 == 0xdc00 >> 10)
+			at += 6;
+		else if (!unit || unit >> 11 == 0xd800 >> 11)
+			memcpy(at + 2, "003f", 4);
+	}
+}
+
+/* A check's output is whatever some program printed, and must not make its report fail. */
+static void clean_remarks(char *at, const char *end)
+{
+	bool named = false, value = false;
+	char *start;
+
+	for (; at < end; at++) {
+		value |= *at == ':';
+		named &= *at != ',' && *at != '{' && *at != '[';
+		if (*at != '"')
+			continue;
+		for (start = ++at; at < end && *at != '"'; at++)
+			at += *at == '\\' && at + 1 < end;
+		if (at == end)
+			return;
+		if (named && value)
+			clean_string(start, at);
+		named = !strncasecmp(start, "Output\"", at - start + 1) ||
+			!strncasecmp(start, "Notes\"", at - start + 1);
+		value = false;
+	}
+}
+
 json_t *body_parse(struct bytes text, struct fault *fault)
 {
-	struct buffer quoted = { 0 };
+	struct buffer mended = { 0 };
 	json_error_t error;
 	json_t *json = json_loadb((const char *)text.at, text.length, JSON_DECODE_ANY, &error);
 
-	if (!json && json_error_code(&error) == json_error_numeric_overflow) {
-		quote_large_numbers(&quoted, text);
-		json = json_loadb((const char *)buffer_at(&quoted), quoted.length, 0, &error);
-		buffer_free(&quoted);
+	if (!json)
+		quote_large_numbers(&mended, text);
+	if (mended.length && !mended.failed) {
+		clean_remarks((char *)mended.bytes, (char *)mended.bytes + mended.length);
+		json = json_loadb((const char *)mended.bytes, mended.length, JSON_DECODE_ANY, &error);
 	}
+	buffer_free(&mended);
 	if (!json)
 		fault_set(fault, 400, DECODE "line %d: %s", error.line,
 			  json_error_code(&error) == json_error_null_character ?

@@ -20,7 +20,9 @@ struct fault {
 __attribute__((format(printf, 3, 4)))
 bool fault_set(struct fault *fault, unsigned int code, const char *format, ...);
 
-/* A new reference, or NULL with @fault, which names the line. */
+/* Put a question mark for each byte of @text that is 0 or not UTF-8. */
+void body_clean(char *text, size_t length);
+/* A new reference, or NULL with @fault, which names the line. Output and Notes are cleaned. */
 json_t *body_parse(struct bytes text, struct fault *fault);
 
 /* @object may be NULL. Underscores are ignored: "check_id" is "CheckID". */

@@ -45,8 +45,11 @@ static void request_room(struct call *call)
 		pace_queue(&request->task);
 }
 
-/* Decode a part of the target in place. False: that is not UTF-8 without 0 bytes. */
-static bool request_decode(char *text, char plus)
+/*
+ * Decode a part of the target in place. False: that is not UTF-8 without 0 bytes. A @remark is
+ * only for people to read, and gets question marks instead.
+ */
+static bool request_decode(char *text, char plus, bool remark)
 {
 	const char *from = text;
 	char *to = text;
@@ -59,10 +62,12 @@ static bool request_decode(char *text, char plus)
 			return false;
 		*to = strtoul((char []){ from[1], from[2], 0 }, NULL, 16);
 		from += 2;
-		if (!*to)
+		if (!*to && !remark)
 			return false;
 	}
 	*to = '\0';
+	if (remark)
+		body_clean(text, to - text);
 	return utf8_valid((const uint8_t *)text, to - text);
 }
 
@@ -78,14 +83,16 @@ static bool request_parse(struct request *request, const struct buffer *target)
 	memcpy(query, buffer_at(target), target->length);
 	path = strsep(&query, "?");
 	request->rest = path;
-	valid = request_decode(path, '+');
+	valid = request_decode(path, '+', false);
 	while (valid && (value = strsep(&query, "&"))) {
 		struct parameter *parameter = request_take(request, sizeof(*parameter));
 
 		if (!parameter)
 			return false;
 		name = strsep(&value, "=");
-		valid = request_decode(name, ' ') && (!value || request_decode(value, ' '));
+		valid = request_decode(name, ' ', false) &&
+			(!value || request_decode(value, ' ',
+						  !strcmp(name, "note") || !strcmp(name, "reason")));
 		*parameter = (struct parameter){ .name = name, .value = value ?: "" };
 		*last = parameter;
 		last = &parameter->next;

@@ -200,7 +200,7 @@ static void route_serve(struct request *request)
 	else if (has_control(request->rest))
 		fault_set(&fault, 400, "The path must not contain control characters");
 	else if (!(mode_now() & MODE_DENY) && layout_after(request->rest, "/v1/acl/"))
-		fault_set(&fault, 501, "ACL support disabled: set ACLDefaultPolicy" MANUAL);
+		fault_set(&fault, 401, "ACL support disabled");	/* clients match all of it */
 	else if (!route)
 		route_missing(request->rest, &fault);
 	else if (route->method != method)

@@ -122,23 +122,27 @@ static void add_summary(struct draft *draft, const struct record *record)
 	draft_write(draft, NULL, shown);
 }
 
-static bool list(struct draft *draft, const char *kind, const char *builtin)
+/* @builtin: IDs, and then NULL. */
+static bool list(struct draft *draft, const char *kind, const char *const *builtin)
 {
+	const bool first = !draft->steps;
+
 	if (!rights_require(draft->request->rights, RESOURCE_ACL, "", LEVEL_READ, &draft->fault))
 		return false;
-	if (!draft->steps && !mirror_get(KEY(kind, builtin, NULL)))
-		add_summary(draft, acl_find(kind, builtin));
+	for (; first && *builtin; builtin++)
+		if (!mirror_get(KEY(kind, *builtin, NULL)))
+			add_summary(draft, acl_find(kind, *builtin));
 	return draft_walk(draft, kind, "[]", add_summary);
 }
 
 static bool list_tokens(struct draft *draft)
 {
-	return list(draft, LAYOUT_TOKEN, ANONYMOUS_ID);
+	return list(draft, LAYOUT_TOKEN, (const char *[]){ ANONYMOUS_ID, NULL });
 }
 
 static bool list_policies(struct draft *draft)
 {
-	return list(draft, LAYOUT_POLICY, MANAGEMENT_ID);
+	return list(draft, LAYOUT_POLICY, (const char *[]){ MANAGEMENT_ID, READ_ONLY_ID, NULL });
 }
 
 static void get_tokens(struct request *request)

@@ -30,6 +30,7 @@ void policy_write(struct acl_change *change, struct fault *fault)
 	const char *name = body_text(change->given, "Name", fault);
 	const char *id = *change->id ? change->id : change->fresh;
 	const struct record *namesake = acl_policy_named(name);
+	const struct record *builtin = acl_builtin(LAYOUT_POLICY, id);
 	json_t *scratch = json_object();
 
 	policy_check_id(change, fault);
@@ -39,12 +40,12 @@ void policy_write(struct acl_change *change, struct fault *fault)
 	else if (namesake && strcasecmp(record_text(namesake, "ID"), id))
 		fault_set(fault, 500, "Invalid Policy: A Policy with Name \"%s\" already exists",
 			  name);
-	if (!strcmp(id, MANAGEMENT_ID) &&
+	if (builtin &&
 	    (json_array_size(datacenters) ||
 	     strcmp(rules, record_text(acl_find(LAYOUT_POLICY, id), "Rules"))))
-		fault_set(fault, 500,
-			  "Changing the %s the builtin global-management policy is not permitted",
-			  json_array_size(datacenters) ? "Datacenters of" : "Rules for");
+		fault_set(fault, 500, "Changing the %s the builtin %s policy is not permitted",
+			  json_array_size(datacenters) ? "Datacenters of" : "Rules for",
+			  record_text(builtin, "Name"));
 	acl_put(change, LAYOUT_POLICY, id,
 		json_pack("{ss,ss,ss,ss,sO*}", "ID", id, "Name", name, "Description", description,
 			  "Rules", rules,
@@ -59,9 +60,11 @@ void policy_write(struct acl_change *change, struct fault *fault)
 /* Tokens keep its ID, which is never used again. */
 void policy_delete(struct acl_change *change, struct fault *fault)
 {
-	if (!strcmp(change->id, MANAGEMENT_ID))
-		fault_set(fault, 500,
-			  "Delete operation not permitted on the builtin global-management policy");
+	const struct record *builtin = acl_builtin(LAYOUT_POLICY, change->id);
+
+	if (builtin)
+		fault_set(fault, 500, "Delete operation not permitted on the builtin %s policy",
+			  record_text(builtin, "Name"));
 	else
 		update_delete(&change->update, KEY(LAYOUT_POLICY, change->id, NULL));
 }

@@ -10,9 +10,9 @@
 #define CACHE_MOST (32 << 20)	/* bytes, at which it is emptied */
 #define SOURCE	   16		/* bytes of a hash */
 
-#define ALL(kind) kind "_prefix \"\" {\n\tpolicy = \"write\"\n}\n"
-#define MANAGEMENT_RULES "acl = \"write\"\noperator = \"write\"\n" \
-	ALL("agent") ALL("key") ALL("node") ALL("service") ALL("session")
+#define ALL(kind, level) kind "_prefix \"\" {\n\tpolicy = \"" level "\"\n}\n"
+#define GLOBAL_RULES(level) "acl = \"" level "\"\noperator = \"" level "\"\n" ALL("agent", level) \
+	ALL("key", level) ALL("node", level) ALL("service", level) ALL("session", level)
 
 /* @source: a hash of all that went into @rights, so an entry never becomes wrong. */
 struct cached {
@@ -24,6 +24,8 @@ struct cached {
 static struct kv_tree cache;
 static size_t cache_size;
 static struct record anonymous = { .create = 1, .mod = 1 }, management = { .create = 1, .mod = 1 };
+/* The cache tells policies apart by @born, and no record of the mirror has this one. */
+static struct record read_only = { .create = 1, .mod = 1, .born = UINT64_MAX };
 static char anonymous_credential[CREDENTIAL_SIZE];
 
 bool acl_expired(const struct record *record)
@@ -33,21 +35,30 @@ bool acl_expired(const struct record *record)
 	return expires && json_integer_value(expires) <= (int64_t)clock_ms(CLOCK_REALTIME);
 }
 
+const struct record *acl_builtin(const char *kind, const char *id)
+{
+	if (!strcmp(kind, LAYOUT_TOKEN))
+		return strcmp(id, ANONYMOUS_ID) ? NULL : &anonymous;
+	if (!strcmp(id, READ_ONLY_ID))
+		return &read_only;
+	return strcmp(id, MANAGEMENT_ID) ? NULL : &management;
+}
+
 const struct record *acl_find(const char *kind, const char *id)
 {
 	const struct record *record = mirror_get(KEY(kind, id, NULL));
 
 	if (record)
 		return acl_expired(record) ? NULL : record;
-	if (!strcmp(kind, LAYOUT_TOKEN))
-		return strcmp(id, ANONYMOUS_ID) ? NULL : &anonymous;
-	return strcmp(id, MANAGEMENT_ID) ? NULL : &management;
+	return acl_builtin(kind, id);
 }
 
 const struct record *acl_policy_named(const char *name)
 {
 	const struct record *builtin = acl_find(LAYOUT_POLICY, MANAGEMENT_ID);
 
+	if (strcasecmp(name, record_text(builtin, "Name")))
+		builtin = acl_find(LAYOUT_POLICY, READ_ONLY_ID);
 	return strcasecmp(name, record_text(builtin, "Name")) ?
 		       mirror_next(KEY(BY_POLICY, name, ""), NULL) : builtin;
 }
@@ -232,7 +243,11 @@ void acl_start(void)
 	management.json = json_pack("{ss,ss,ss,ss}", "ID", MANAGEMENT_ID,
 				    "Name", "global-management",
 				    "Description", "Builtin Policy that grants unlimited access",
-				    "Rules", MANAGEMENT_RULES);
+				    "Rules", GLOBAL_RULES("write"));
+	read_only.json = json_pack("{ss,ss,ss,ss}", "ID", READ_ONLY_ID,
+				   "Name", "builtin/global-read-only",
+				   "Description", "Builtin Policy that grants read-only access",
+				   "Rules", GLOBAL_RULES("read"));
 	mirror_credential(anonymous_credential, ANONYMOUS_SECRET);
 	mirror_observe(&observer);
 }

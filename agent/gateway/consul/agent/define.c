@@ -289,6 +289,14 @@ static json_t *merge_blocks(json_t *blocks)
 	return merged;
 }
 
+/* In Consul's files, 80.0 is 80. Templates that compute a port write it that way. */
+static bool is_whole(const json_t *value)
+{
+	const double number = json_real_value(value);
+
+	return json_is_real(value) && number >= 0 && number < 9e18 && number == (json_int_t)number;
+}
+
 /* HCL, and converters from it, put each block into a list. Only definitions stay that way. */
 static void unwrap_blocks(json_t *given)
 {
@@ -308,6 +316,9 @@ static void unwrap_blocks(json_t *given)
 			    json_is_array(value) && !n && is_among(name, maps))
 			json_object_iter_set_new(given, json_object_key_to_iter(name),
 						 merge_blocks(value));
+		else if (is_whole(value))
+			json_object_iter_set_new(given, json_object_key_to_iter(name),
+						 json_integer(json_real_value(value)));
 	}
 }
 

@@ -49,6 +49,7 @@ bool catalog_shows(const struct request *request, const struct record *record);
 /* parse.c */
 bool catalog_is_name(const char *name, size_t length);
 bool catalog_is_uuid(const char *text);
+json_t *catalog_duration(int64_t ns);
 json_t *catalog_parse_node(const json_t *given, struct fault *fault);
 /* Clients written in Go send the fields that they do not use, with zero values. */
 bool catalog_is_unset(json_t *value);

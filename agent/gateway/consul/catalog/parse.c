@@ -187,7 +187,7 @@ json_t *catalog_parse_service(const char *node, const json_t *given, const char 
 }
 
 /* As Go prints durations of a millisecond or more. */
-static json_t *show_duration(int64_t ns)
+json_t *catalog_duration(int64_t ns)
 {
 	const int64_t minutes = ns / (60 * NS_PER_SECOND);
 	const double seconds = (double)(ns % (60 * NS_PER_SECOND)) / NS_PER_SECOND;
@@ -236,7 +236,7 @@ static json_t *parse_definition(const json_t *given, struct fault *fault)
 		const int64_t ns = body_duration(given, *name, fault);
 
 		if (ns > 0)
-			catalog_set(&definition, *name, show_duration(ns));
+			catalog_set(&definition, *name, catalog_duration(ns));
 	}
 	for (name = texts; *name; name++)
 		if (*body_text(given, *name, fault))

@@ -88,6 +88,14 @@ json_t *catalog_show_service(const struct record *service)
 	return catalog_indexed(shown, service);
 }
 
+static void show_time(json_t **shown, const struct record *check, const char *name)
+{
+	const json_t *us = json_object_get(record_field(check, "Agent"), name);
+
+	if (json_integer_value(us) > 0 && json_integer_value(us) <= INT64_MAX / 1000)
+		catalog_set(shown, name, catalog_duration(json_integer_value(us) * 1000));
+}
+
 json_t *catalog_show_check(const struct request *request, const struct record *check)
 {
 	const struct record *service = catalog_service_of(check);
@@ -102,6 +110,8 @@ json_t *catalog_show_check(const struct request *request, const struct record *c
 		json_object_del(definition, "Body");
 		catalog_set(&shown, "Definition", definition);
 	}
+	show_time(&shown, check, "Interval");
+	show_time(&shown, check, "Timeout");
 	catalog_set(&shown, "ServiceName", json_string(name));
 	catalog_set(&shown, "ServiceTags", json_incref(tags) ?: json_array());
 	return catalog_indexed(shown, check);

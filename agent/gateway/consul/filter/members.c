@@ -39,7 +39,8 @@ static const struct member service[] = {
 
 static const struct member check[] = {
 	TEXT("Node"), TEXT("CheckID"), TEXT("Name"), TEXT("Status"), TEXT("Notes"), TEXT("Output"),
-	TEXT("ServiceID"), TEXT("ServiceName"), TEXTS("ServiceTags"), TEXT("Type"), {}
+	TEXT("ServiceID"), TEXT("ServiceName"), TEXTS("ServiceTags"), TEXT("Type"),
+	TEXT("Interval"), TEXT("Timeout"), {}
 };
 
 static const struct member instance[] = {

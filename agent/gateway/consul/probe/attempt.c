@@ -10,6 +10,7 @@
 
 #define REDIRECTS_MOST 10L
 
+/* @only_h2: see usage_ignore(). @answered: the head of the final response is complete. */
 struct attempt {
 	struct probe_ticket ticket;
 	json_t *definition;
@@ -20,6 +21,7 @@ struct attempt {
 	char error[CURL_ERROR_SIZE];
 	char body[PROBE_OUTPUT_MOST];
 	size_t length;
+	bool only_h2, answered;
 };
 
 #define SET(attempt, option, value) (!curl_easy_setopt((attempt)->easy, CURLOPT_##option, value))
@@ -44,6 +46,24 @@ static size_t take_body(char *bytes, size_t size, size_t n, void *context)
 	for (i = 0; i < size * n && attempt->length < sizeof(attempt->body); i++)
 		attempt->body[attempt->length++] = bytes[i] ?: nul;
 	return i;
+}
+
+/*
+ * At the end of each response's head, decide as Go's client does. libcurl would follow any status
+ * 3xx, and keep a custom method even where it drops the body. It reads that for each request.
+ */
+static size_t take_field(char *line, size_t size, size_t n, void *context)
+{
+	struct attempt *attempt = context;
+	long status = 0;
+
+	if (!n || (*line != '\r' && *line != '\n'))
+		return size * n;
+	curl_easy_getinfo(attempt->easy, CURLINFO_RESPONSE_CODE, &status);
+	if (status >= 301 && status <= 303)
+		return SET(attempt, CUSTOMREQUEST, NULL) ? size * n : 0;
+	attempt->answered = status >= 200 && status != 307 && status != 308;
+	return attempt->answered && status / 100 == 3 ? 0 : size * n;
 }
 
 static bool add_header(struct attempt *attempt, const char *name, const char *value)
@@ -133,7 +153,8 @@ static bool set_request(struct attempt *attempt, const char *url)
 	verify = !json_is_true(field(attempt, "TLSSkipVerify")) &&
 		 !trust_take_over(&attempt->trust);
 	return (renames ? set_server_name(attempt, url) : SET(attempt, URL, url)) &&
-	       SET(attempt, HTTPHEADER, attempt->headers) && usage_ignore(attempt->easy) &&
+	       SET(attempt, HTTPHEADER, attempt->headers) &&
+	       usage_ignore(attempt->easy, &attempt->only_h2) &&
 	       SET(attempt, USERAGENT, "Consul Health Check") &&
 	       SET(attempt, SSL_VERIFYPEER, verify) && SET(attempt, SSL_VERIFYHOST, 2 * verify) &&
 	       (verify || (SET(attempt, CAINFO, NULL) && SET(attempt, CAPATH, NULL))) &&
@@ -145,6 +166,7 @@ static bool set_http(struct attempt *attempt)
 	const long follow = !json_is_true(field(attempt, "DisableRedirects"));
 
 	return SET(attempt, FOLLOWLOCATION, follow) && SET(attempt, MAXREDIRS, REDIRECTS_MOST) &&
+	       SET(attempt, HEADERFUNCTION, take_field) && SET(attempt, HEADERDATA, attempt) &&
 	       set_method(attempt) && set_headers(attempt) &&
 	       set_request(attempt, text(attempt, "HTTP"));
 }
@@ -160,6 +182,7 @@ static bool set_grpc(struct attempt *attempt)
 	if (asprintf(&url, "http%s://%s%.*s" GRPC_PATH, tls ? "s" : "",
 		     *target == ':' ? "localhost" : "", (int)(slash - target), target) < 0)
 		return false;
+	attempt->only_h2 = tls;
 	fine = SET(attempt, HTTP_VERSION, (long)CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE) &&
 	       SET(attempt, POSTFIELDSIZE, length) &&
 	       SET(attempt, POSTFIELDS, (char *)attempt->call.request) &&
@@ -257,7 +280,6 @@ static enum probe_verdict judge(struct attempt *attempt, CURLcode code, char *ou
 			    *attempt->error ? usage_explain(attempt->error) : curl_easy_strerror(code);
 	const char *target = text(attempt, "TCP");
 	long status = 0;
-	bool cut_short;
 	int n;
 
 	if (*target) {
@@ -270,9 +292,8 @@ static enum probe_verdict judge(struct attempt *attempt, CURLcode code, char *ou
 	n = snprintf(output, size / 2, "HTTP %.64s ", text(attempt, "Method"));
 	n += strlen(url_public(output + n, size / 2 - n, text(attempt, "HTTP")));
 	curl_easy_getinfo(attempt->easy, CURLINFO_RESPONSE_CODE, &status);
-	/* As in Consul, only the status counts, even if the body or TLS ends abruptly. */
-	cut_short = attempt->length || code == CURLE_RECV_ERROR || code == CURLE_PARTIAL_FILE;
-	if (code && !(status && cut_short)) {
+	/* As in Consul, only the status counts, even if the body is late or ends abruptly. */
+	if (code && !attempt->answered) {
 		snprintf(output + n, size - n, ": %s", error);
 		return PROBE_CRITICAL;
 	}

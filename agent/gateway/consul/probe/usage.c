@@ -42,19 +42,32 @@ static int before_signature(gnutls_session_t session, unsigned int type, unsigne
 /* This is the only callback that libcurl calls between creating the session and the handshake. */
 static int on_trace(CURL *easy, curl_infotype type, char *text, size_t length, void *context)
 {
+	static const gnutls_datum_t h2 = { (unsigned char *)"h2", 2 };
 	const struct curl_tlssessioninfo *tls = NULL;
+	bool *only_h2 = context;
 
-	(void)text, (void)length, (void)context;
-	if (type == CURLINFO_TEXT && !curl_easy_getinfo(easy, CURLINFO_TLS_SSL_PTR, &tls) &&
-	    tls->backend == CURLSSLBACKEND_GNUTLS && tls->internals)
-		gnutls_handshake_set_hook_function(tls->internals, GNUTLS_HANDSHAKE_ANY,
-						   GNUTLS_HOOK_PRE, before_signature);
+	(void)text, (void)length;
+	if (type != CURLINFO_TEXT || curl_easy_getinfo(easy, CURLINFO_TLS_SSL_PTR, &tls) ||
+	    tls->backend != CURLSSLBACKEND_GNUTLS || !tls->internals)
+		return 0;
+	gnutls_handshake_set_hook_function(tls->internals, GNUTLS_HANDSHAKE_ANY, GNUTLS_HOOK_PRE,
+					   before_signature);
+	if (*only_h2)
+		gnutls_alpn_set_protocols(tls->internals, &h2, 1, 0);
+	*only_h2 = false;
 	return 0;
 }
 
-bool usage_ignore(CURL *easy)
+bool usage_ignore(CURL *easy, bool *only_h2)
 {
-	return !curl_easy_setopt(easy, CURLOPT_DEBUGFUNCTION, on_trace) &&
+	const curl_version_info_data *curl = curl_version_info(CURLVERSION_NOW);
+
+	/* Before 8.10, libcurl offers HTTP/1.1 as well, and a server that has both may choose it. */
+	*only_h2 &= curl->version_num >= 0x075800 && curl->version_num < 0x080a00 &&
+		    curl->ssl_version && !strncmp(curl->ssl_version, "GnuTLS", strlen("GnuTLS"));
+	return !curl_easy_setopt(easy, CURLOPT_SSL_ENABLE_ALPN, (long)!*only_h2) &&
+	       !curl_easy_setopt(easy, CURLOPT_DEBUGFUNCTION, on_trace) &&
+	       !curl_easy_setopt(easy, CURLOPT_DEBUGDATA, only_h2) &&
 	       !curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);
 }
 

@@ -483,7 +483,28 @@ def test_what_is_wrong_or_missing_is_explained():
             (501, "roles", "role", {}), (501, "legacy", "create", {})):
         response = ask(gateway, ROOT, "PUT", f"acl/{path}", {"Name": "a", **body})
         assert response.status == status and cause in response.body.decode(), response
-    equal(start()[0].request("PUT", "/v1/acl/bootstrap").status, 501)
+    equal(start()[0].request("PUT", "/v1/acl/bootstrap").status, 401)
+
+
+def test_the_builtin_policy_for_readers_reads_all_and_writes_nothing() -> None:
+    gateway, = cluster()
+    name, path = "builtin/global-read-only", f"acl/policy/{ANONYMOUS}"     # they share the ID
+    equal([each["Name"] for each in root(gateway, "GET", "acl/policies")], ["global-management", name])
+    policy = root(gateway, "GET", f"acl/policy/name/{name}")
+    equal(root(gateway, "GET", path), policy)
+    token = root(gateway, "PUT", "acl/token", {"Policies": [{"Name": name}]})
+    secret = token["SecretID"]
+    root(gateway, "PUT", "kv/a", "")
+    for read in "kv/a", "catalog/nodes", "agent/self", "acl/policies", "operator/raft/configuration":
+        assert ask(gateway, secret, "GET", read).json, read
+    equal(ask(gateway, secret, "GET", f"acl/token/{token['AccessorID']}").json["SecretID"], "<hidden>")
+    for write in "kv/a", "session/create", "acl/token", "agent/maintenance?enable=true":
+        equal(ask(gateway, secret, "PUT", write, {}).status, 403)
+    for method, body in ("DELETE", None), ("PUT", {"Name": "other", "Rules": 'acl = "write"'}):
+        assert f"builtin {name} policy".encode() in ask(gateway, ROOT, method, path, body).body
+    root(gateway, "PUT", path, {"Name": "readers", "Rules": policy["Rules"]})
+    equal([each["Name"] for each in root(gateway, "GET", "acl/policies")], ["global-management", "readers"])
+    equal([ask(gateway, secret, method, "kv/a").status for method in ("GET", "PUT")], [200, 403])
 
 
 def test_the_number_of_policies_is_limited():

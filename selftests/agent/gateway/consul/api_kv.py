@@ -120,7 +120,7 @@ def test_bad_input_changes_nothing():
             (400, "PUT", "txn", [op("set", "a"), {"Node": {"Verb": "set"}}]),
             (409, "PUT", "txn", [op("set", "a"), op("get", "b")]),
             (400, "PUT", "txn", "[" * 100000), (400, "GET", "kv/a?filter=x", None),
-            (501, "PUT", "acl/policy", {}), (501, "GET", "connect/ca/roots", None),
+            (401, "PUT", "acl/policy", {}), (501, "GET", "connect/ca/roots", None),
             (501, "PUT", "event/fire/a", ""), (404, "GET", "nothing", None)):
         response = gateway.request(method, f"/v1/{path}", body)
         assert response.status == status and response.body, (path[:40], response)

@@ -25,6 +25,9 @@ static const char * const revisions[] = {
 	"create_revision", "mod_revision", "authRevision", "CreateIndex", "ModifyIndex", NULL,
 };
 
+/* Names of list items that are in no store, and that the releases lack. */
+static const char * const built_in[] = { "builtin/global-read-only", NULL };
+
 static char authorization[2048];
 
 static bool is_among(const char *name, const char * const *names)
@@ -133,7 +136,8 @@ static void print_answer(FILE *stream)
 	if (!json_array_size(json))
 		print_line(json);
 	json_array_foreach(json, i, member)
-		print_line(member);
+		if (!is_among(json_string_value(json_object_get(member, "Name")) ?: "", built_in))
+			print_line(member);
 	json_decref(json);
 }
 

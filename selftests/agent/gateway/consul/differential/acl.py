@@ -161,7 +161,8 @@ def management() -> Iterator[Request]:
 def gist(value: Any, path: str) -> Any:
     """What rights decide about an answer."""
     if isinstance(value, list):
-        items = [json.dumps(gist(item, path), sort_keys=True) for item in value]
+        items = [json.dumps(gist(item, path), sort_keys=True) for item in value
+                 if "builtin/global-read-only" not in str(item)]    # Consul 1.7.3 lacks it
         return sorted(item for item in items if "node2" not in item and
                       (path.startswith("agent") or "-own" not in item))
     if not isinstance(value, dict):
