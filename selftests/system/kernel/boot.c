@@ -7,6 +7,7 @@ int paxos_module_init(void);
 int paxos_kv_module_init(void);
 int address_module_init(void);
 int dm_module_init(void);
+int counted_module_init(void);
 
 bool kernel_lacks_cipher;
 struct new_utsname kernel_name;
@@ -21,6 +22,7 @@ static struct module {
 	{ "paxos_kv", NULL, paxos_kv_module_init },
 	{ "paxos_address", "paxos_kv", address_module_init },
 	{ "dm_paxos", "paxos_kv", dm_module_init },
+	{ "paxos_counted", NULL, counted_module_init },
 };
 
 static void module_load(struct module *module)

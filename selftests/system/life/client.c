@@ -5,6 +5,7 @@
  *	client keys	reads and writes for ever
  *	client burst	writes as fast as it can, for two seconds
  *	client propose N SIZE	proposes N values, and prints the slot and the name of each
+ *	client offer NAME N AT-ONCE PAUSE TIMEOUT	proposes NAME-1 to NAME-N, and prints how each ends
  *	client flood N [SIZE]	keeps N proposals under way for ever, whatever becomes of them
  *	client import N SIZE KEYS MS	keeps N puts under way for so long; prints bytes a second, and failures
  *	client timed MS [RESERVE]	writes a small key now and then for so long; prints the longest write in ms
@@ -363,6 +364,34 @@ static int propose(unsigned int count, unsigned int size)
 	return 0;
 }
 
+static void offer_ends(void *name, const struct paxos_result *result)
+{
+	printf("%s %" PRIu64 " %s\n", !result->error ? "chosen" : result->error == PAXOS_UNKNOWN ? "unknown" :
+	       "refused", result->revision, (char *)name);
+	fflush(stdout);
+	free(name);
+	proposals_open--;
+}
+
+static int offer(const char *prefix, unsigned int count, unsigned int at_once, int pause, int timeout)
+{
+	struct paxos_request request = { .op = PAXOS_OP_PROPOSE, .timeout = timeout };
+	char name[64];
+
+	for (unsigned int n = 1; n <= count; n++) {
+		snprintf(name, sizeof(name), "%s-%u", prefix, n);
+		request.value = paxos_string(name);
+		if (!paxos_submit(client, &request, offer_ends, strdup(name)))
+			return 1;
+		proposals_open++;
+		paxos_client_dispatch(client, 0);
+		while (proposals_open >= (n < count ? at_once : 1))
+			paxos_client_dispatch(client, -1);
+		poll(NULL, 0, pause);
+	}
+	return 0;
+}
+
 static void flood_ends(void *context, const struct paxos_result *result)
 {
 	proposals_open--;
@@ -584,6 +613,8 @@ int main(int argc, char **argv)
 		use_keys();
 	if (!strcmp(argv[1], "flood"))
 		flood(atoi(argv[2]), argc > 3 ? atoi(argv[3]) : 5);
+	if (!strcmp(argv[1], "offer"))
+		return offer(argv[2], atoi(argv[3]), atoi(argv[4]), atoi(argv[5]), atoi(argv[6]));
 	if (!strcmp(argv[1], "import"))
 		return import(atoi(argv[2]), atoi(argv[3]), atoi(argv[4]), atoi(argv[5]) * MILLISECOND);
 	if (!strcmp(argv[1], "timed"))

@@ -70,7 +70,7 @@ void config_adjust(struct node *node)
 	const char *line;
 
 	for (line = settings.sizes; sscanf(line, "%31s = %31s", key, value) == 2; line = strchr(line, '\n') + 1)
-		config_set(node, key, value);
+		config_set(node, key, strcmp(value, "-") ? value : NULL);	/* "-" removes the line */
 	/* A disk below the 16 MiB that paxosd asks for has no room for a segment of full size. */
 	if (settings.capacity < SMALL_DISK)
 		config_set(node, "LogSpace", "16M");
