@@ -1,17 +1,16 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Disks that are full, stall or fail. Their member falls silent, not wrong, and
+# Disks that stall or fail. Their member falls silent, not wrong, and
 # says so; the others go on; what was acknowledged is there when it is back.
 #
-# The state of host 3 moves to a file system of its own: tmpfs for one that is
-# full, ext4 on dm-flakey on a loop device for one that fails.
+# The state of host 3 moves to a file system of its own: ext4 on dm-flakey on a loop
+# device. ../system/scenario/space.c has disks that are full.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
 three_hosts_form_a_group() {
-	# With LogSpace, the log would shrink to fit a full disk.
-	cluster up 3 --set AutoReplace= "${BULK[@]}" --set LogSize=65536 --set Memory=128M --set LogSpace=
+	cluster up 3 --set AutoReplace= --set LogSize=65536
 	lead 1
 }
 
@@ -23,16 +22,6 @@ move_state() {
 	logged "$@" "$state"
 	cp -a "$PAXOS_RUN/moved/." "$state/"
 	rm -r "$PAXOS_RUN/moved"
-}
-
-move_state_back() {
-	local state=$PAXOS_RUN/state-3
-	mkdir "$PAXOS_RUN/moved"
-	cp -a "$state/." "$PAXOS_RUN/moved/"
-	umount "$state"
-	rmdir "$state"
-	mv "$PAXOS_RUN/moved" "$state"
-	rm -rf "$state/lost+found"
 }
 
 is_silent() { is_not "$1" wait none; }
@@ -142,50 +131,9 @@ a_disk_that_cannot_be_read_at_the_start_keeps_its_member_mute() {
 	same_logs 1 2 3
 }
 
-# ended_for_space N: the agent of host 3, so often at least.
-ended_for_space() {
-	[ "$(agent_log 3 | grep -c 'the next segment: No space left')" -ge "$1" ]
-}
-
-a_full_disk_silences_its_member_and_it_says_so() {
-	cluster kill 3
-	[ ! -e "$work/loop" ] || move_state_back
-	# Room for the two segments of 16M that are there, and for no third.
-	move_state mount -t tmpfs -o size=40M state
-	undo "umount -l $PAXOS_RUN/state-3 2>/dev/null"
-	cluster start 3
-	on 3 paxosctl propose 'on the new disk'
-	spawn 1 burst -n 1400 -o 4 -l 32768 -t 30000 large >"$work/acks"
-	until_true is 3 wait agent
-	stop_spawned
-	until_true ended_for_space 1
-	on 1 paxosctl propose 'two of three'
-	same_logs 1 2
-	acknowledged "$work/acks" 1 2
-}
-
-# begins_anew I: as the unit has it, whenever the agent of host I has ended.
-begins_anew() {
-	until [ -e "$work/enough" ]; do
-		cluster start "$1" || sleep 0.5
-	done
-}
-
-with_room_again_it_comes_back_and_lacks_nothing() {
-	begins_anew 3 &
-	until_true ended_for_space 3
-	mount -o remount,size=400M "$PAXOS_RUN/state-3"
-	until_true on 3 paxosctl propose -t 1s 'room again'
-	same_logs 1 2 3
-	touch "$work/enough"
-	wait
-}
-
 run_tests \
 	three_hosts_form_a_group \
 	a_failed_fsync_silences_its_member_and_it_says_so \
 	started_again_it_lacks_nothing_that_it_acknowledged \
 	a_stalled_disk_is_told_and_costs_the_others_nothing \
-	a_disk_that_cannot_be_read_at_the_start_keeps_its_member_mute \
-	a_full_disk_silences_its_member_and_it_says_so \
-	with_room_again_it_comes_back_and_lacks_nothing
+	a_disk_that_cannot_be_read_at_the_start_keeps_its_member_mute
