@@ -106,7 +106,7 @@ mutant older-segment-is-torn test_wal test_segment_cut_short \
 	storage/wal/read.c $'if (!next)\n' $'if (true)\n'
 mutant newest-segment-is-not-missed test_wal test_segment_missing \
 	storage/wal/read.c 'if (sequence > wal->end.sequence)' 'if (false)'
-mutant damaged-member-starts net/repair alone_it_waits_and_names_the_slot \
+mutant damaged-member-starts scenario/repair a_damaged_member_waits_alone_and_three_repair_each_other \
 	member.c '= log == OPEN_DAMAGED' '= false'
 mutant summary-keeps-hiding-damage scenario/start damage_that_only_the_replay_meets_is_repaired \
 	start.c 'state_remove(&storage.state, WAL_SUMMARY)' 'false'
@@ -130,7 +130,7 @@ mutant skipped-values-are-deleted scenario/trim the_first_member_to_skip_lost_sl
 	sync/repair/repair.c '|= !attempt->peers.trimmed.slot ||' '|='
 mutant unlimited-log-is-deleted scenario/trim without_log_space_every_member_does \
 	sync/repair/repair.c '.slot || !process.config.log_space' '.slot'
-mutant salvage-without-recovery net/repair a_last_survivor_is_salvaged_and_keeps_its_files \
+mutant salvage-without-recovery scenario/repair a_last_survivor_is_salvaged_and_keeps_its_files \
 	offline/salvage.c 'mend_free(replica.repair.mend);' \
 	'salvage_commit(); mend_free(replica.repair.mend);'
 
