@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Whatever can run out warns at 80 %, wherever an operator looks, and the remedy
-# that the warning names ends it.
+# Warnings about a real file system, and what a user who is not root sees of them.
+# ../system/scenario/warnings.c has the other kinds, and their remedies.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 
@@ -32,8 +32,6 @@ is_over() {
 	until_true logged_once "$1 is no longer short"
 }
 
-put() { head -c 30000 /dev/zero | ctl kv put -t 60s "$1" >/dev/null; }
-
 measuring_does_not_open_the_store() {
 	need setpriv
 	cluster up 1 --set LogSpace=16M --set Memory=8M \
@@ -59,31 +57,11 @@ the_disk_warns() {
 }
 
 the_store_warns() {
-	local i
 	need_module paxos_kv
 	ctl kv limit -t 60s 1M
-	for i in {1..29}; do put "key$i"; done
+	on 1 kv_burst key 29 30000 1 29
 	warns store_space 'the store is 8. % full .*paxosctl kv limit'
 	metric store_limit_bytes $((1 << 20))
-}
-
-a_full_store_is_not_healthy() {
-	local i
-	for i in {30..40}; do put "key$i" || break; done
-	refused 1 'no space' put another
-	until_true refused 1 '^  critical: the store is' ctl health -t 60s
-	ctl kv limit -t 60s 2M
-	is_over 'the store'
-	ctl health -t 60s
-}
-
-history_counts_only_if_it_is_kept() {
-	local i
-	ctl kv history -t 60s all
-	for i in {1..23}; do put key1; done
-	until_true refused 1 'the store is 8. % full.*kv history auto' nobody status --check
-	ctl kv history -t 60s auto
-	until_true nobody status --check
 }
 
 a_stopped_agent_is_not_fine_and_does_not_hang_the_status() {
@@ -97,40 +75,9 @@ a_stopped_agent_is_not_fine_and_does_not_hang_the_status() {
 	return "$code"
 }
 
-member_ids_warn_also_after_a_reboot() {
-	local id text='81 % of the member ids are used .52 of 64.*remove members'
-	for id in {2..52}; do ctl member add -t 60s "$id" "10.77.0.$id:7400" >/dev/null; done
-	# No host runs these learners, which the check reports first.
-	until_true refused 1 "; $text" nobody status --check
-	until_true refused 0 "^  warning: $text" nobody status
-	until_true metric warning 1 ',kind="member_ids"'
-	until_true logged_once "warning: $text"
-	metric member_ids 52
-	cluster kill 1
-	cluster start 1
-	until_true refused 1 "$text" nobody status --check
-}
-
-a_new_cluster_has_all_ids_again() {
-	until_true ctl kv get --raw key1 >/dev/null
-	ctl snapshot save "$work/backup"
-	cluster kill 1
-	umount "$STATE"
-	sed -i "s/^Cluster = .*/Cluster = $(paxosctl gencluster)/" "$PAXOS_RUN/1.conf"
-	ctl snapshot restore -c "$PAXOS_RUN/1.conf" "$work/backup"
-	cluster start 1
-	until_true metric member_ids 1
-	until_true leads 1
-	rolling_reboot 1
-}
-
 undo "umount -l $STATE 2>/dev/null"
 run_tests \
 	measuring_does_not_open_the_store \
 	the_disk_warns \
-	the_store_warns \
-	a_full_store_is_not_healthy \
-	history_counts_only_if_it_is_kept \
 	a_stopped_agent_is_not_fine_and_does_not_hang_the_status \
-	member_ids_warn_also_after_a_reboot \
-	a_new_cluster_has_all_ids_again
+	the_store_warns
