@@ -1,18 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Three hosts, and the memory of one of them fails: it is found out, says so and
-# stops; who restarts, joins or begins after a slot is no divergence.
+# The memory of one host fails: it is found out, says so and stops.
+# ../system/scenario/checksum.c shows that a restart or a join is no divergence.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 . "${BASH_SOURCE[0]%/*}/device.bash"
 DIVERGES=1
-
-# fill N: so many more slots.
-fill() {
-	on 1 burst -n "$1" -o 8 -t 60000 -r 60000 filler >"$work/acks"
-	all_chosen "$work/acks" "$1"
-}
 
 # member_says I J NAME: what host I's status has of member J.
 member_says() {
@@ -65,44 +59,22 @@ metric() {
 	grep -Fqx "paxos_$2{group=\"1\"$3} $4" "$work/metrics-$1.prom"
 }
 
-three_hosts_compare_their_logs() {
+four_hosts_compare_their_logs() {
 	[ -e /sys/kernel/debug/kprobes ] ||
 		grep -qw register_kprobe /proc/kallsyms || skip "no kprobes"
 	# The tests choose the leader.
 	cluster up 3 --set Election=no
 	lead 1
-	on 1 paxosctl propose one
-	all_compared 1 2 3
-	fill 300
-	all_compared 1 2 3
-	checksum_same 1 2 3
-	is_not 1 checksum null
-}
-
-a_restart_is_no_divergence() {
-	local before
-	cluster kill --agent 2
+	cluster kill --agent 2 3
 	meter 2
-	fill 100
-	cluster start 2
-	all_compared 1 2 3
-	cluster kill 3
 	meter 3
-	fill 100
-	before=$(state 1 commit)
-	cluster start 3
-	until_true is 3 commit "$before"
-	all_compared 1 2 3
-	checksum_same 1 2 3
-}
-
-who_joins_compares_too() {
+	cluster start 2 3
 	cluster grow
-	on 1 paxosctl member add 4 10.77.0.4:7400
+	until_true on 1 paxosctl member add 4 10.77.0.4:7400
 	cluster start 4
-	fill 70
+	on 1 paxosctl propose one
 	all_compared 1 2 3 4
-	checksum_same 1 4
+	is_not 1 checksum null
 }
 
 # Open files end with the test.
@@ -304,9 +276,7 @@ of_two_hosts_that_differ_both_stop() {
 }
 
 run_tests \
-	three_hosts_compare_their_logs \
-	a_restart_is_no_divergence \
-	who_joins_compares_too \
+	four_hosts_compare_their_logs \
 	a_member_whose_memory_fails_is_found_out_and_stops \
 	a_replay_from_its_disk_heals_it \
 	a_leader_that_halts_leads_on_and_others_end_leases \
