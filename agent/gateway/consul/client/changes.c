@@ -47,6 +47,12 @@ static bool same_definition(json_t *ours, const json_t *theirs)
 	return json_object_size(ours) == json_object_size(theirs);
 }
 
+bool changes_lacks(const struct catalog_view *view, const struct record *record)
+{
+	return !same_definition(record->json, listed(view->records, record->key)) ||
+	       json_object_get(view->unproven, record->key);
+}
+
 /* What was registered through /v1/catalog stays, except for the checks of a service that goes. */
 static bool is_obsolete(const struct changes *changes, const struct catalog_view *view,
 			const char *key)
@@ -82,17 +88,22 @@ static void plan_record(struct changes *changes, const struct catalog_view *view
 {
 	const char *service = record_text(record, "ServiceID");
 	const char *unit = *service ? SERVICE_KEY(service) : record->key;
-	const json_t *theirs = listed(view->records, record->key);
+	json_t *theirs = listed(view->records, record->key), *result;
 
-	if (!same_definition(record->json, theirs) || json_object_get(view->unproven, record->key)) {
+	if (changes_lacks(view, record)) {
 		if (!json_object_get(lacking, unit))
 			json_object_set_new(lacking, unit, json_object());
 		if (json_object_set(json_object_get(lacking, unit), record->key, record->json))
 			catalog_set(&changes->json, unit, NULL);
-	} else if (strcmp(record_text(record, "Status"), text_of(theirs, "Status")) &&
-		   changes_fit(changes)) {
-		changes_add(changes, record->key, json_incref(record->json));
 	}
+	if (!json_object_get(theirs, "Agent") ||
+	    !strcmp(record_text(record, "Status"), text_of(theirs, "Status")) || !changes_fit(changes))
+		return;
+	/* A new definition may be refused, and the old one must not pass for ever. */
+	result = copy_of(theirs);
+	catalog_set(&result, "Status", json_string(record_text(record, "Status")));
+	catalog_set(&result, "Output", json_string(record_text(record, "Output")));
+	changes_add(changes, record->key, result);
 }
 
 static void plan_unit(struct changes *changes, const char *unit, json_t *records)

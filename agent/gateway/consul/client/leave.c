@@ -26,12 +26,16 @@ static bool is_behind(const struct progress *progress)
 
 void leave_members(void)
 {
-	const bool departs = leaver || consul->signal == SIGTERM, alive = stats.alive;
+	/* Without a state, the catalog has the only copy of the services. */
+	const bool departs = leaver || (consul->signal == SIGTERM && state_exists());
+	const bool alive = stats.alive;
 	const uint64_t end = timer_now() + PATIENCE;
 	bool told;
 
 	if (departs)
 		sync_depart(leaver ? LEAVES : STOPS);
+	else if (!state_exists())
+		sync_changed(false);
 	while ((is_behind(&state_progress) || (alive && is_behind(&sync_progress))) &&
 	       timer_now() < end && sd_event_run(consul->event, SECOND / 10) >= 0)
 		;

@@ -6,7 +6,8 @@
 #include "gateway/consul/stats.h"
 #include "own.h"
 
-#define PATIENCE (5 * SECOND)
+#define PATIENCE  (5 * SECOND)
+#define NO_MEMORY "Out of memory: the outcome is unknown"
 
 /* A request whose update is applied. It waits until the disk and the catalog have got so far. */
 struct waiter {
@@ -174,12 +175,22 @@ static void local_keep_token(const struct request *request, json_t *records)
 	}
 }
 
+/* The next start believes the state if there is one, and otherwise the catalog. */
+static bool waiter_is_safe(const struct waiter *waiter)
+{
+	return state_exists() ? state_has(waiter->state) :
+				sync_has(waiter->sync, waiter->update->scratch);
+}
+
 static void waiter_end(struct timer *timer)
 {
 	struct waiter *waiter = owner_of(timer, struct waiter, timer);
 	void (*done)(struct update *update) = waiter->done;
 	struct update *update = waiter->update;
 
+	if (!waiter_is_safe(waiter))
+		fault_set(&update->fault, 500,
+			  "The change applies but is not saved, so a restart may undo it: see this client's log");
 	TAILQ_REMOVE(&waiters, waiter, link);
 	free(waiter);
 	done(update);
@@ -199,6 +210,8 @@ static void local_wait(struct update *update, void (*done)(struct update *update
 {
 	struct waiter *waiter = update->request ? malloc(sizeof(*waiter)) : NULL;
 
+	if (update->request && !waiter)
+		fault_set(&update->fault, 500, NO_MEMORY);
 	if (!waiter)
 		return done(update);
 	*waiter = (struct waiter){
@@ -224,7 +237,7 @@ void local_commit(struct update *update, void (*done)(struct update *update))
 	}
 	mirror_settle();
 	if (!fits)
-		fault_set(&update->fault, 500, "Out of memory: the outcome is unknown");
+		fault_set(&update->fault, 500, NO_MEMORY);
 	/* These are the records that install.h has put, perhaps unchanged but with a better token. */
 	if (update->scratch) {
 		sync_forgive();

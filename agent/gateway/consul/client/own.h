@@ -24,6 +24,8 @@ void state_start(json_t *(*collect)(void), void (*tried)(void));
 void state_save(void);
 /* Will the next start find a state? */
 bool state_exists(void);
+/* Has a write succeeded that covers this much of state_progress? */
+bool state_has(uint64_t progress);
 extern struct progress state_progress;
 
 /* local.c. Fill the mirror from the disk, if there is a state. */
@@ -76,6 +78,8 @@ static inline json_t *listed(const json_t *records, const char *key)
 
 /* changes.c. Set the first two fields of @changes, and clear the others. */
 void changes_plan(struct changes *changes, const struct catalog_view *view);
+/* Has the catalog another definition than @record of the mirror, or none? */
+bool changes_lacks(const struct catalog_view *view, const struct record *record);
 
 /* sync.c. @ended is called after each commit, unless only its units may be at fault. */
 void sync_start(void (*ended)(const struct fault *fault));
@@ -91,6 +95,8 @@ void sync_depart(enum departure departure);
 bool sync_registered(void);
 /* Has the last commit failed? */
 bool sync_failed(void);
+/* Have the members accepted this much of sync_progress, with the keys of @records, if any? */
+bool sync_has(uint64_t progress, json_t *records);
 extern struct progress sync_progress;
 
 /* rights.c: the last known rights of tokens, by their hashes. */

@@ -274,6 +274,17 @@ bool sync_failed(void)
 	return reconcile.failed;
 }
 
+bool sync_has(uint64_t progress, json_t *records)
+{
+	const char *key;
+	json_t *json;
+
+	json_object_foreach(records, key, json)
+		if (mirror_get(key) && changes_lacks(&reconcile.view, mirror_get(key)))
+			return false;
+	return sync_progress.done >= progress && !reconcile.failed;
+}
+
 void sync_start(void (*ended)(const struct fault *fault))
 {
 	reconcile.ended = ended;

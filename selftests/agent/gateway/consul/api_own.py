@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """A client owns its services: across outages, stops and restarts. And its DNS, under load."""
 import json
+import os
 import signal
 import socket
 from pathlib import Path
@@ -13,7 +14,7 @@ import dns.rcode
 import keys
 from cases import cleanup, equal, main, until
 from clients import catalog, client, frozen, members
-from keys import QUIET, metric, session
+from keys import QUIET, metric, monitor, session
 from local import get, put, stored
 from servers import PATIENCE, Gateway
 
@@ -109,6 +110,76 @@ def test_a_torn_write_costs_only_its_own_change() -> None:
     until(lambda: "incomplete or damaged" in host.log())
 
 
+def restart_under(host: Gateway, *command: str) -> None:
+    host.check(host.end(signal.SIGINT), 0)
+    host.launch([*command, host.program, host.config], lambda: "serving" in host.log(), host.env)
+    until(lambda: monitor(host, "/health").status == 200)
+
+
+def status(host: Gateway, path: str, **body: object) -> int:
+    return host.request("PUT", f"/v1/agent/{path}", body or None).status
+
+
+def test_what_a_full_disk_would_lose_is_not_acknowledged() -> None:
+    member, = members(1)
+    host = client([member], QUIET)
+    put(host, "service/register", Name="web", Check={"CheckID": "c", "TTL": "1h", "Status": "passing"})
+    restart_under(host, "prlimit", "--fsize=10000")
+    for _ in range(2):
+        equal(status(host, "service/register", Name="large", Tags=["x" * 200] * 60), 500)
+        equal(status(host, "maintenance?enable=true"), 500)
+    put(host, "check/pass/c")
+    put(host, "service/deregister/large")
+    until(lambda: "saved again" in host.log())
+    host.restart()
+    equal((list(get(host, "services")), sorted(get(host, "checks"))), (["web"], ["_node_maintenance", "c"]))
+
+
+def test_a_state_that_cannot_be_written_is_still_read() -> None:
+    member, = members(1)
+    host = client([member], QUIET)
+    put(host, "service/register", Name="web")
+    for path in saved(host):
+        path.chmod(0o400)
+    restart_under(host, *([] if os.geteuid() else ["setpriv", "--bounding-set=-dac_override"]))
+    equal((list(get(host, "services")), list(catalog(member, host))), (["web"], ["web"]))
+    for _ in range(2):
+        equal(status(host, "service/deregister/web"), 500)
+
+
+def test_without_a_state_only_the_catalog_acknowledges() -> None:
+    member, = members(1)
+    host = client([member], QUICK)
+    for path in saved(host):
+        path.unlink()
+    put(host, "service/register", Name="a")
+    host.env["STATE_DIRECTORY"] = f"{Path.cwd()}/no/such"
+    host.restart()
+    put(host, "service/register", Name="b")
+    host.restart()
+    equal(sorted(get(host, "services")), ["a", "b"])
+    member.stop()
+    equal(status(host, "service/register", Name="c"), 500)
+    equal(status(host, "service/deregister/a"), 500)
+
+
+def test_a_restart_keeps_results_unless_the_node_has_died() -> None:
+    member, = members(1)
+    host = client([member], QUIET)
+    # It never reports, and its TTL is no longer than NodeTimeout.
+    put(host, "check/register", Name="c", TTL="10m", Status="passing")
+    put(host, "service/register", Name="web")
+    put(host, "service/maintenance/web?enable=true")
+    lock = session(host, Checks=["c"])
+    host.restart()
+    equal(stored(host), {"c": "passing", "_service_maintenance:web": "critical"})
+    assert member.ok("GET", f"/v1/session/info/{lock}")
+    host.kill()
+    member.paxosctl("kv", "del", "--reserved", f"consul/alive/{host.node}")
+    host.start()
+    equal(stored(host, "Output")["c"], "No result since the node was down")
+
+
 def test_tags_from_the_catalog_stay_only_with_override() -> None:
     member, = members(1)
     host = client([member], QUICK)
@@ -151,6 +222,13 @@ def test_a_bad_token_blocks_only_its_own_service() -> None:
     until(lambda: listed() == ["api", "consul", "good"])
     token("bad", 'service "bad" { policy = "write" }', SecretID=later)
     until(lambda: "bad" in listed() and not metric(host, "unsynced"))
+    # The catalog keeps the old definition of what it refuses, but must not keep the old result.
+    (host.services / "good.json").write_text(json.dumps({"service": {
+        "name": "good", "port": 1, "token": api, "check": {"ttl": "2h"}}}))
+    equal(host.request("PUT", "/v1/agent/reload", headers=root).status, 200)
+    equal(host.request("PUT", "/v1/agent/check/warn/service:good", headers=root).status, 200)
+    until(lambda: member.request("GET", "/v1/health/checks/good", headers=root).json[0]["Status"] == "warning")
+    until(lambda: metric(host, "unsynced") == 1)
 
 
 def test_dns_queries_share_requests() -> None:
