@@ -75,7 +75,8 @@ $(B)/net/consul_recorder: $(call fast,$(addprefix selftests/net/,genl recording 
 
 # For the Makefile of this directory. The tests there run the installed paxosctl, not a stand-in.
 KSELFTEST_PROGRAMS := $(NET_HELPERS) $(NET_APPLICATIONS) $(addprefix $(B)/net/,linearizable \
-	fencing fencing_held persist storing plocking posix entries http_transcript zookeeper_transcript)
+	fencing fencing_held persist storing plocking posix entries http_transcript zookeeper_transcript \
+	scale)
 kselftest-programs: $(KSELFTEST_PROGRAMS)
 	install -D -t $(DESTDIR)/build/net $^
 test-modules: module
