@@ -4,11 +4,14 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include "firewall.h"
 #include "network.h"
 
 #define UDP_OVERHEAD 28
+#define TYPE_OFFSET 9
 
 struct network network;
+struct firewall firewall;
 
 bool network_is_local(uint32_t address)
 {
@@ -19,6 +22,9 @@ struct host *network_route(const struct host *from, uint32_t address, enum traff
 {
 	struct host *to, *best = NULL;
 
+	for (to = &hosts[1]; to <= &hosts[HOSTS_MAX]; to++)
+		if (to->address == address)
+			firewall.tried[from->number][to->number] |= traffic;
 	for (to = &hosts[1]; to <= &hosts[HOSTS_MAX]; to++)
 		if (to->kernel && to->address == address &&
 		    !(network.blocked[from->number][to->number] & traffic) &&
@@ -49,6 +55,13 @@ static void datagram_arrives(struct alarm *alarm)
 	free(packet);
 }
 
+static bool type_is_lost(const struct host *to, const struct packet *packet)
+{
+	const uint8_t type = packet->size > TYPE_OFFSET ? packet->bytes[TYPE_OFFSET] : 0;
+
+	return type < 64 && firewall.lost_types[to->number] >> type & 1;
+}
+
 int datagram_send(struct packet *packet)
 {
 	const bool kernel = ntohs(packet->to.sin_port) == KERNEL_PORT;
@@ -59,7 +72,8 @@ int datagram_send(struct packet *packet)
 	const unsigned int loss = to ? network.loss[this_host->number][to->number] : 0;
 	struct packet *copy;
 
-	if (error || !to || one_in(network.loss_one_in) || (loss && draw(100) < loss)) {
+	if (error || !to || one_in(network.loss_one_in) || (loss && draw(100) < loss) ||
+	    (kernel && type_is_lost(to, packet))) {
 		free(packet);
 		return error;
 	}
