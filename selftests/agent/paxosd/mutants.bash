@@ -56,7 +56,8 @@ mutant refused-generation-is-stored test_lifecycle no_combination_of_facts_break
 	lifecycle.c '(facts) ? ACTION_REFUSE' '(facts) ? ACTION_ADMIT'
 mutant foreign-generation-is-stored test_generation a_kernel_gives_its_generation_only_to_its_own_log \
 	membership/admission/generation.c 'state.instance != storage.wal.instance' 'false'
-mutant copy-keeps-the-generation net/generation a_copy_on_another_machine_does_not_displace_the_original \
+mutant copy-keeps-the-generation scenario/generation \
+	a_copy_on_another_machine_takes_over_only_when_the_original_is_off \
 	member.c 'machine_differs()' 'false'
 mutant found-name-is-not-synced test_state test_names_that_were_seen_survive \
 	storage/state.c 'fsync(state->directory) && errno != EINVAL' 'false'
@@ -246,9 +247,9 @@ mutant pending-member-counts test_readiness a_trimmed_log_needs_a_snapshot_that_
 	heartbeat/readiness.c ' && !atomic_load(&replica.snapshots.stands)' ''
 mutant empty-learner-counts test_readiness a_learner_with_an_empty_log_does_not_count \
 	heartbeat/readiness.c '!said->stored &&' 'false &&'
-mutant unready-member-is-promoted net/admission hosts_that_have_only_the_log_are_not_promoted \
+mutant unready-member-is-promoted scenario/readiness hosts_that_have_only_the_log_are_not_promoted \
 	kmod/group/membership.c 'now->learners & next->voters & unready' 'false'
-mutant only-copy-is-removed net/admission the_only_copy_cannot_leave_whoever_leads \
+mutant only-copy-is-removed scenario/readiness the_only_copy_cannot_leave_whoever_leads \
 	kmod/group/membership.c 'next, up & ~unready' 'next, up'
 
 # The store is recorded as empty only if no slot so far can be an entry of it.

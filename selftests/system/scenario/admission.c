@@ -270,3 +270,25 @@ SCENARIO(a_log_that_never_had_its_generation_counts_as_none)
 	CHECK(logged(3, "this host is generation"));
 	check_logs();
 }
+
+SCENARIO(of_parallel_additions_of_one_id_only_one_succeeds)
+{
+	struct process *additions[4];
+	unsigned int i, added = 0;
+	char command[64];
+
+	found(2, "");
+	network.delay = 20 * MILLISECOND;
+	for (i = 0; i < COUNT(additions); i++) {
+		snprintf(command, sizeof(command), "paxosctl member add 20 10.77.0.%u", 11 + i);
+		additions[i] = command_start(NODE(1 + i % 2), command);
+	}
+	for (i = 0; i < COUNT(additions); i++) {
+		CHECK(process_wait(additions[i], PATIENCE));
+		added += !additions[i]->status;
+	}
+	CHECK(added == 1);
+	ON(1, "paxosctl member remove 20");
+	cluster_reboot_in_turn(&calm);
+	check_fine();
+}
