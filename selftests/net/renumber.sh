@@ -1,44 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# The file, the log and the network disagree about addresses.
+# The file, the log and the network disagree about addresses: NAT, routes, IPv6, and hosts
+# with several addresses. selftests/system/scenario/move.c has the rest.
 
 . "${BASH_SOURCE[0]%/*}/lib.sh"
 # shellcheck source-path=SCRIPTDIR source=hosts.bash
 . "$here/hosts.bash"
-
-two_hosts_renumbered_at_once_find_each_other() {
-	cluster up 3
-	lead 1
-	ip -n paxos-3 addr flush dev eth0 scope global
-	renumber 2 10.77.0.22/24
-	renumber 3 10.77.0.33/24
-	until_true at 2 10.77.0.33:7400
-	until_true at 3 10.77.0.22:7400
-	until_true hears_agent 2 3
-	until_true hears_agent 3 2
-}
-
-member_move_records_an_address_found_by_roaming() {
-	until_true on 1 paxosctl member move 3 10.77.0.33:7400
-	is 1 epoch 3
-	until_true on 1 paxosctl member move 3 10.77.0.33:7400
-	until_true on 1 paxosctl member move 2 10.77.0.22:7400
-	same_logs 1 2 3
-}
-
-# Each file is right only about its own host, and nobody can introduce them.
-the_log_helps_where_the_files_are_outdated() {
-	until_true is_idle 2
-	cluster kill 1 2 3
-	sed -i 's/10.77.0.2:/10.77.0.22:/' "$PAXOS_RUN/2.conf"
-	sed -i 's/10.77.0.3:/10.77.0.33:/' "$PAXOS_RUN/3.conf"
-	cluster start 2 3
-	lead 2
-	until_true hears_agent 2 3
-	cluster start 1
-	rolling_reboot 1 2 3
-}
 
 # behind_NAT OPTION...: what host 2 begins comes from 10.77.0.102, from other ports.
 behind_NAT() {
@@ -86,26 +54,28 @@ source_NAT_needs_no_roaming_if_the_address_is_reachable() {
 	at 1 10.77.0.2:7400
 }
 
-# Host 2 stays where it was; host 3 roams, and host 1 does not follow.
-Roaming_no_keeps_to_configured_addresses() {
-	fresh_cluster 3 --set Roaming=no
-	cluster kill --agent 3
-	sed -i '/^Roaming/d' "$PAXOS_RUN/3.conf"
-	cluster start 3
-	renumber 2 10.77.0.22/24
-	renumber 3 10.77.0.33/24
-	until_true at 3 10.77.0.33:7400
-	sleep 4
-	at 2 10.77.0.2:7400
-	at 1 10.77.0.3:7400
-	on 1 paxosctl group set 1 -m 3,10.77.0.33:7400
+a_member_gets_no_address_of_another_family() {
+	fresh_cluster 2 --set Roaming=no
 	lead 1
+	refused 1 'do not mix' on 1 paxosctl member add 3 '[fd77::3]:7400'
+	refused 1 'do not mix' on 1 paxosctl member move 2 '[fd77::2]:7400'
+	is 1 epoch 2
+}
+
+an_agent_whose_group_listens_elsewhere_says_so() {
+	cluster kill --agent 2
+	# If the host did not have it, the agent would go where the kernel is.
+	on 2 ip address add 10.77.0.44/24 dev eth0
+	sed "s/10.77.0.2:/10.77.0.44:/" "$PAXOS_RUN/2.conf" >"$work/2.conf"
+	refused 3 'it listens on 10.77.0.2:7400, but in the file member 2 has 10.77.0.44:7400' \
+		on 2 timeout "$PATIENCE" paxosd "$work/2.conf"
 }
 
 # As in networks that route to each host: no route uses the address's interface.
 an_address_on_the_loopback_interface_works() {
+	renumber 2 10.77.0.22/24
 	ip -n paxos-2 address add 10.77.0.2/32 dev lo
-	cluster kill 2 3
+	cluster kill 2
 	cluster start 2
 	until_true on 2 paxosctl propose routed
 	until_true hears_agent 1 2
@@ -132,11 +102,9 @@ agents_connect_over_asymmetric_routes() {
 }
 
 run_tests \
-	two_hosts_renumbered_at_once_find_each_other \
-	member_move_records_an_address_found_by_roaming \
-	the_log_helps_where_the_files_are_outdated \
 	heartbeats_reach_a_host_that_only_NAT_leads_to \
 	source_NAT_needs_no_roaming_if_the_address_is_reachable \
-	Roaming_no_keeps_to_configured_addresses \
+	a_member_gets_no_address_of_another_family \
+	an_agent_whose_group_listens_elsewhere_says_so \
 	an_address_on_the_loopback_interface_works \
 	agents_connect_over_asymmetric_routes
