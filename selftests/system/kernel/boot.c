@@ -2,6 +2,7 @@
 /* paxos.ko is loaded at boot, paxos_kv.ko when its family is first asked for, and others by modprobe. */
 
 #include "drivers.h"
+#include "machine/modprobe.h"
 
 int paxos_module_init(void);
 int paxos_kv_module_init(void);
@@ -52,7 +53,7 @@ static int kernel_modprobe(const char *name)
 
 void request_family(const char *name)
 {
-	if (!strcmp(name, "paxos_kv"))
+	if (!strcmp(name, "paxos_kv") && !modprobe_fails)
 		kernel_modprobe(name);
 }
 

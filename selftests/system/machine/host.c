@@ -4,6 +4,7 @@
 #include "disk.h"
 #include "host.h"
 #include "image.h"
+#include "modprobe.h"
 #include "process.h"
 #include "tree.h"
 
@@ -11,6 +12,7 @@
 
 struct host hosts[HOSTS_MAX + 1];
 const bool machine_is_simulated = true;
+bool modprobe_fails;
 
 void machine_open(const char *directory)
 {
