@@ -14,6 +14,7 @@
  *	client leases N	keeps N leases of 3 s in quick succession, five times
  *	client lock	takes and releases a lock for ever
  *	client hold	takes a lock of its host's own, prints a line, and exits when it loses it
+ *	client token	takes and releases a lock, and prints its fencing token
  *	client ledger	compares all keys that were written once with what was acknowledged
  */
 
@@ -545,6 +546,19 @@ static int hold_own_lock(void)
 	return 1;
 }
 
+static int print_token(void)
+{
+	struct paxos_lock *lock = paxos_lock_start(client, PAXOS_LOCK_EXCLUSIVE, "door", paxos_string(""),
+						   LOCK_TTL, NULL, NULL);
+
+	if (paxos_lock_wait(lock, 60000))
+		return 1;
+	printf("%" PRIu64 "\n", paxos_lock_token(lock));
+	paxos_lock_release(lock);
+	paxos_client_close(client);
+	return 0;
+}
+
 /* Add the items that have a place in the queue at @revision to the *@n *@keys. */
 static int list_queue(uint64_t revision, uint64_t **keys, size_t *n)
 {
@@ -629,6 +643,8 @@ int main(int argc, char **argv)
 		use_lock();
 	if (!strcmp(argv[1], "hold"))
 		return hold_own_lock();
+	if (!strcmp(argv[1], "token"))
+		return print_token();
 	if (!strcmp(argv[1], "propose"))
 		return propose(atoi(argv[2]), atoi(argv[3]));
 	return strcmp(argv[1], "burst") ? compare_ledger() : burst();
