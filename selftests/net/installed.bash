@@ -90,9 +90,6 @@ systemctl() {
 	'start paxosd@one' | 'enable --now paxosd@one') unit_start ;;
 	'stop paxosd@one' | 'disable --now paxosd@one') unit_stop ;;
 	'restart paxosd@one') unit_stop && unit_start ;;
-	'start paxos-backup@one' | 'enable --now paxos-backup@one.timer')
-		paxosctl backup -c "$CONF" --timeout 300s
-		;;
 	'reload paxosd@one')
 		paxosd reload "$CONF" "$(<"$PAXOS_RUN/$HOST.pid")"
 		;;
@@ -100,17 +97,7 @@ systemctl() {
 	esac
 }
 
-# scp -p hostN:/etc/paxos/NAME PATH
-scp() {
-	[[ $1 == -p && $2 =~ ^host([0-9]):/etc/paxos/(.*) ]] &&
-		cp -p "$PAXOS_RUN/etc-${BASH_REMATCH[1]}/${BASH_REMATCH[2]}" "$3"
-}
-# ssh hostN LINE
-ssh() {
-	[[ $1 =~ ^host([0-9])$ ]] &&
-		nsenter --target "$(<"$PAXOS_RUN/${BASH_REMATCH[1]}.holder")" --net --mount bash -c "$2"
-}
-export -f unit_runs unit_start unit_stop systemctl scp ssh
+export -f unit_runs unit_start unit_stop systemctl
 
 # power_off I...: the disks stay.
 power_off() {
@@ -160,13 +147,6 @@ new_cluster() {
 	done
 	until_true is_not 1 level 0
 	until_true decides 1
-}
-
-# set_up_new I FROM: host I gets the file of host FROM, with itself added as member I.
-set_up_new() {
-	sed -e '/^Self = /d' -e "/^Key = /a Self = $1" "$(conf_of "$2")" >"$(conf_of "$1")"
-	printf '\n[Member]\nId = %s\nAddress = 10.77.0.%s:7400\n' "$1" "$1" >>"$(conf_of "$1")"
-	shell "$1" "paxosd setup $CONF"
 }
 
 # holds I KEY VALUE

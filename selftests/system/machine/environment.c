@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "process.h"
+#include "tree.h"
 
 LIBC(char *, getenv, const char *name)
 {
@@ -57,10 +58,10 @@ LIBC(int, putenv, char *text)
 	return value ? __wrap_setenv(name, value, true) : __wrap_unsetenv(name);
 }
 
-/* The administrator of life/ starts and stops the agents. */
+/* Unless a scenario creates this, the administrator of life/ starts and stops the agents. */
 LIBC(int, sd_booted, void)
 {
-	return 0;
+	return !!tree_find(this_host, "/run/systemd/system");
 }
 
 LIBC(int, sd_watchdog_enabled, int unset, uint64_t *microseconds)

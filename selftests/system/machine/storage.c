@@ -289,7 +289,9 @@ LIBC(int, fchmod, int fd, mode_t mode)
 
 void storage_stat(const struct inode *inode, struct stat *status)
 {
-	const struct timespec modified = { inode->modified / SECOND, inode->modified % SECOND };
+	/* By a wall clock that is right, so that it stays the same when the host's is stepped. */
+	const uint64_t when = host_wall_clock() - this_host->clock_offset - (world_now - inode->modified);
+	const struct timespec modified = { when / SECOND, when % SECOND };
 
 	*status = (struct stat){
 		.st_dev = 1 + inode->limited,

@@ -142,9 +142,16 @@ LIBC(int, chdir, const char *path)
 
 LIBC(int, system, const char *command)
 {
-	if (strncmp(command, "systemd-detect-virt --vm ", 25))
+	const char *const argv[] = { "sh", "-c", command, NULL };
+	struct process *shell;
+
+	if (!strncmp(command, "systemd-detect-virt --vm ", 25))
+		return W_EXITCODE(!hosts_are_virtual, 0);
+	if (!program_find((char *const *)argv))
 		fail("%s: a shell is not simulated", command);
-	return W_EXITCODE(!hosts_are_virtual, 0);
+	for (shell = process_start(this_host, argv); !shell->ended; process_block(FOREVER))
+		task_watch(&shell->changed);
+	return W_EXITCODE(shell->status & 255, 0);
 }
 
 /* A backup that meets a lost segment turns into a rescue. Here it fails to fork. */
