@@ -141,8 +141,8 @@ SCENARIO(what_a_member_has_heard_outlasts_its_reboot)
 	UNTIL(is(3, "wait", "none"));
 	fill(3, 20, 100);
 	check_same_logs();
-	task_sleep(2 * SECOND);
-	/* The agent leaves it to the kernel to write that file back. */
+	/* The agent notes it when its disk is idle, and leaves it to the kernel to write that back. */
+	task_sleep(4 * SECOND);
 	disk_sync_all(hosts[1].disk);
 	power_off(1);
 	power_off(2);

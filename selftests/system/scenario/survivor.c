@@ -67,7 +67,7 @@ SCENARIO(a_killed_recovery_is_done_or_is_not)
 	unsigned int calls = 0, done = 0, undone = 0;
 	const struct process *again;
 	struct process *first;
-	char command[128], *now;
+	char command[128], before[2000], *now;
 
 	second_is_left();
 	tree_copy(&hosts[2], STATE, &hosts[2], COPY);
@@ -90,10 +90,13 @@ SCENARIO(a_killed_recovery_is_done_or_is_not)
 		}
 		/* It said so, or died before it could. */
 		done++;
+		if (!first->out.length)
+			continue;
 		now = strstr(first->out.text, "\"now\"");
-		CHECK(!first->out.length ||
-		      (now && !strncmp(first->out.text, again->out.text, now - first->out.text) &&
-		       !strcmp(now + strlen("\"now\""), again->out.text + (now - first->out.text) + strlen("\"before\""))));
+		CHECK(now);
+		snprintf(before, sizeof(before), "%.*s\"before\"%s", (int)(now - first->out.text), first->out.text,
+			 now + strlen("\"now\""));
+		CHECK(!strcmp(again->out.text, before));
 	} while (first->status);
 	CHECK(done && undone);
 }
@@ -106,7 +109,8 @@ static const char *second_goes_on_alone(void)
 	char words[128];
 
 	CHECK(ends_with(recovery, 0, "\"done\":\"now\"") && ends_with(recovery, 0, "\"gone\":[1,3,4,5]"));
-	CHECK(strlen(new) == 32 && strcmp(new, former) && !strncmp(json_after(recovery->out.text, "cluster") + 1, new, 32));
+	CHECK(strlen(new) == 32 && strcmp(new, former));
+	CHECK(!strncmp(json_after(recovery->out.text, "cluster") + 1, new, 32));
 	/* With the former id, it says where it stands, and does nothing. */
 	config_set(NODE(2), "Cluster", former);
 	snprintf(words, sizeof(words), "Set Cluster = %s", new);
