@@ -44,7 +44,7 @@ $(call system_objects,$(addprefix $(SYSTEM)/machine/,fiber image memory)): \
 # kernel/netlink.h and what it includes are all of the kernel's headers. Those that the
 # modules name, and that neither the cores' shim nor the UAPI has, are empty files.
 SYSTEM_REAL_HEADERS := linux/(capability|errno|filter|types|netlink|watchdog|paxos.*)\.h|uapi/.*
-$(SYSTEM_B)/include/made: $(SYSTEM_MODULES) $(wildcard kmod/*/*.h kmod/kv/*/*.h) \
+$(SYSTEM_B)/include/made: $(SYSTEM)/rules.mk $(SYSTEM_MODULES) $(wildcard kmod/*/*.h kmod/kv/*/*.h) \
 		selftests/kmod/modules/counted.c
 	@for name in $$(sed -n 's/^\#include <\(.*\)>.*/\1/p' $^ kmod/include/linux/*.h | \
 			sort -u | grep -vxE '$(SYSTEM_REAL_HEADERS)'); do \
