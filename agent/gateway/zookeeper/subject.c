@@ -6,6 +6,7 @@
 #include "subject.h"
 
 #define SUBJECT_GNUTLS_MAX 1024
+#define BMP_STRING	   30	/* ASN.1's tag */
 
 /* RFC 2253, 2.3. Java writes any other attribute as its OID, with the value in hex. */
 static const char *const keywords[][2] = {
@@ -76,10 +77,36 @@ static void subject_put_part(FILE *out, const gnutls_x509_ava_st *part)
 	fprintf(out, "%.*s=", keywords[i][1] ? -1 : length, keywords[i][1] ?: oid);
 	/* UTF8String, PrintableString, TeletexString, IA5String, GeneralString and BMPString */
 	if (keywords[i][0] &&
-	    (tag == 12 || tag == 19 || tag == 20 || tag == 22 || tag == 27 || tag == 30))
+	    (tag == 12 || tag == 19 || tag == 20 || tag == 22 || tag == 27 || tag == BMP_STRING))
 		subject_put_text(out, part->value.data, part->value.size);
 	else
 		subject_put_hex(out, part);
+}
+
+/* Java spells the BMPString U+6164 U+6D69 U+6E31 as "admin1", which is somebody else's name. */
+static bool subject_misread(const gnutls_x509_ava_st *part)
+{
+	unsigned int i = 0;
+
+	while (i < part->value.size && part->value.data[i] >= ' ')
+		i++;
+	return part->value_tag == BMP_STRING && i == part->value.size &&
+	       utf8_valid(part->value.data, i);
+}
+
+/* GnuTLS reports an empty RDN like the end of the name. Each RDN takes at least two bytes. */
+static bool subject_ends_at(gnutls_x509_crt_t certificate, gnutls_x509_dn_t name, unsigned int n)
+{
+	gnutls_x509_ava_st part;
+	gnutls_datum_t der;
+
+	if (gnutls_x509_crt_get_raw_dn(certificate, &der))
+		return false;
+	gnutls_free(der.data);
+	for (; n < der.size / 2; n++)
+		if (gnutls_x509_dn_get_rdn_ava(name, n, 0, &part) != GNUTLS_E_ASN1_ELEMENT_NOT_FOUND)
+			return false;
+	return true;
 }
 
 static char *subject_java(gnutls_x509_crt_t certificate)
@@ -88,6 +115,7 @@ static char *subject_java(gnutls_x509_crt_t certificate)
 	gnutls_x509_ava_st part;
 	gnutls_x509_dn_t name;
 	size_t length;
+	bool faithful;
 	char *text;
 	FILE *out;
 
@@ -99,16 +127,18 @@ static char *subject_java(gnutls_x509_crt_t certificate)
 	while (!(result = gnutls_x509_dn_get_rdn_ava(name, n, 0, &part)))
 		n++;
 	/* A part that cannot be read must not leave the name of somebody else. */
+	faithful = subject_ends_at(certificate, name, n);
 	while (result == GNUTLS_E_ASN1_ELEMENT_NOT_FOUND && n--) {
 		for (i = 0; !(result = gnutls_x509_dn_get_rdn_ava(name, n, i, &part)); i++) {
 			fputs(i ? "+" : "", out);
 			subject_put_part(out, &part);
+			faithful &= !subject_misread(&part);
 		}
 		fputs(n ? "," : "", out);
 	}
 	if (ferror(out))
 		result = GNUTLS_E_MEMORY_ERROR;
-	if (!fclose(out) && result == GNUTLS_E_ASN1_ELEMENT_NOT_FOUND)
+	if (!fclose(out) && faithful && result == GNUTLS_E_ASN1_ELEMENT_NOT_FOUND)
 		return text;
 	free(text);
 	return NULL;

@@ -34,6 +34,10 @@ def certify(subject: str, mask: str = "utf8only") -> ssl.SSLContext:
     write("req.cnf", f"[req]\nstring_mask = {mask}\ndistinguished_name = none\n[none]\n")
     openssl("req -x509 -config req.cnf -utf8 -key client.key -CA ca.pem -CAkey ca.key -out client.pem "
             "-addext subjectAltName=critical,DNS:localhost -subj", subject)
+    return client_context()
+
+
+def client_context() -> ssl.SSLContext:
     context = ssl.create_default_context(cafile="ca.pem")
     context.load_cert_chain("client.pem", "client.key")
     return context
@@ -108,6 +112,26 @@ def test_auth_never_stores_an_id_that_others_share() -> None:
     creator(one, "/a")
     equal([zk.call(get_data("/a")).err for zk in (one, other)], [Error.OK, Error.NO_AUTH])
     equal(nameless.call(create("/b", acl=[Acl(ALL, "auth", "")])).err, Error.INVALID_ACL)
+
+
+def test_a_bmp_string_does_not_pass_for_the_text_that_its_bytes_spell() -> None:
+    server, name = gateway(), b"admin1".decode("utf-16-be")
+    creator(connect(server.port, certify("/CN=admin1")), "/a")
+    zk = connect(server.port, certify(f"/CN={name}", "MASK:0x800"))
+    equal(zk.call(get_data("/a")).err, Error.NO_AUTH)
+    equal(creator(zk, "/b"), [f"CN={name}"])
+
+
+def test_a_subject_does_not_end_at_an_empty_part() -> None:
+    server = gateway()
+    creator(connect(server.port, certify("/CN=admin")), "/a")
+    certify("/CN=admin/O=xxx")
+    # An empty set and O=x take the place of O=xxx.
+    write("edited.pem", ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(read("client.pem")).replace(
+        bytes.fromhex("310c300a060355040a0c03787878"), bytes.fromhex("3100310a3008060355040a0c0178"))))
+    openssl("x509 -in edited.pem -clrext -key client.key -out own.pem")
+    openssl("x509 -in own.pem -CA ca.pem -CAkey ca.key -out client.pem")
+    equal(connect(server.port, client_context()).call(get_data("/a")).err, Error.NO_AUTH)
 
 
 main(globals())
