@@ -34,7 +34,8 @@ void policy_write(struct acl_change *change, struct fault *fault)
 	json_t *scratch = json_object();
 
 	policy_check_id(change, fault);
-	if (!acl_is_name(name, ACL_LOWER "ABCDEFGHIJKLMNOPQRSTUVWXYZ", NAME_LONGEST))
+	if (!acl_is_name(name, ACL_LOWER "ABCDEFGHIJKLMNOPQRSTUVWXYZ", NAME_LONGEST) &&
+	    !(builtin && !strcmp(name, record_text(builtin, "Name"))))
 		fault_set(fault, 500, "Invalid Policy: %s", !*name ? "no Name is set" :
 			  "invalid Name. Only alphanumeric characters, '-' and '_' are allowed");
 	else if (namesake && strcasecmp(record_text(namesake, "ID"), id))

@@ -505,6 +505,8 @@ def test_the_builtin_policy_for_readers_reads_all_and_writes_nothing() -> None:
     root(gateway, "PUT", path, {"Name": "readers", "Rules": policy["Rules"]})
     equal([each["Name"] for each in root(gateway, "GET", "acl/policies")], ["global-management", "readers"])
     equal([ask(gateway, secret, method, "kv/a").status for method in ("GET", "PUT")], [200, 403])
+    equal(ask(gateway, ROOT, "PUT", "acl/policy", {"Name": name}).status, 500)
+    equal(root(gateway, "PUT", path, {**policy, "Description": "ours"})["Name"], name)
 
 
 def test_the_number_of_policies_is_limited():
