@@ -97,24 +97,37 @@ static const struct kv_version *oldest_below(const struct kv_key *top)
 	}
 }
 
-static enum kv_part part_at_end(const struct kv_walk *walk, const struct kv_key *top, int side)
+static const struct kv_key *key_at_end(const struct kv_key *top, int side)
 {
 	while (top->node.child[side])
 		top = node_key(top->node.child[side]);
-	return part_of(walk, top);
+	return top;
+}
+
+/* order/ is the last part. The timers of delayed items come after it. */
+static bool follows_parts(const struct kv_walk *walk, const struct kv_key *key)
+{
+	const u16 space = walk->span.key_len;
+
+	return kv_span_has(&walk->span, key->name, key->len) && key->len > space &&
+	       key->name[space] > PAXOS_KEYS_ORDER[0];
 }
 
 static bool take_passes(struct kv_walk *walk, const struct kv_key *top)
 {
 	struct taker *taker = list_entry(walk, struct taker, walk);
+	const struct kv_key *first;
 	enum kv_part part;
 
 	if (kv_walk_absent(walk, top))
 		return true;
+	first = key_at_end(top, 0);
+	if (follows_parts(walk, first))
+		return true;
 	if (top->changed > walk->revision || top->strays)
 		return false;
-	part = part_at_end(walk, top, 0);
-	if (part == KV_PART_CLAIM || part == KV_PARTS || part != part_at_end(walk, top, 1))
+	part = part_of(walk, first);
+	if (part == KV_PART_CLAIM || part == KV_PARTS || part != part_of(walk, key_at_end(top, 1)))
 		return false;
 	take_count(taker->census, part, top->count);
 	if (has_items(part))

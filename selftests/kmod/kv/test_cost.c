@@ -203,6 +203,7 @@ static void test_census(void **state)
 	for (u32 i = 0; i < MANY; i++) {
 		put(f, name(i % 4 ? "queue/q/order/" : "queue/q/order.delay/", i), "", 0);
 		put(f, name("queue/q/item/", i), "", 0);
+		put(f, name("queue/q/paxos.due/1/", i), "", 0);
 		put(f, name("queue/q/claim/", i), "", 0);
 		if (i != 7)
 			delete(f, name("queue/q/claim/", i));
