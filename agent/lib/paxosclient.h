@@ -57,6 +57,7 @@ extern "C" {
 #define PAXOS_TIMEOUT	5000	/* of a request that names none */
 #define PAXOS_NAME_MAX	255	/* of a lock, an election, a queue or its item */
 #define PAXOS_LOCK_VALUE_MAX	31744	/* of a lock or an election */
+#define PAXOS_REASON_MAX	1024	/* of a dead letter */
 
 /* The library exports these helpers too, for other languages. */
 #ifndef _PAXOS_INLINE
@@ -109,7 +110,7 @@ _PAXOS_INLINE struct paxos_bytes paxos_string(const char *string)
  * @PAXOS_OP_HISTORY: keep @number revisions, or those of the last @ttl
  * @PAXOS_OP_PUSH: append @value to the queue @key, as item @id; @revision. If that
  *	item is in the queue already, @succeeded is false: so an unknown outcome can be
- *	settled by pushing again
+ *	settled by pushing again. With a @ttl, it is delayed for that long
  * @PAXOS_OP_POP: claim the oldest free item of the queue @key for @ttl, waiting up to
  *	@number for one; a pair with its id and value, and the claim's token in
  *	@revision. -ENODATA: no item is due; -EBUSY: all such are claimed.
@@ -133,9 +134,13 @@ _PAXOS_INLINE struct paxos_bytes paxos_string(const char *string)
  *	Needs PAXOS_F_PREFIX
  * @PAXOS_OP_EXTEND: given the same as ACK, let the time of the claim begin again
  * @PAXOS_OP_RELEASE: given the same, return the item to the queue, after a delay of @ttl;
- *	or with PAXOS_F_DEAD make it a dead letter
+ *	or with PAXOS_F_DEAD make it a dead letter, with the reason in @value
  * @PAXOS_OP_NEXT_QUEUE: a pair with the name of the queue after @key, or of the first if
- *	that is empty; no pair after the last
+ *	that is empty; no pair after the last. Like LENGTH, it takes PAXOS_F_LOCAL
+ * @PAXOS_OP_REMOVE: delete item @id, or with PAXOS_F_DEAD that dead letter, from the queue
+ *	@key; @revision. -ENOKEY: there is none; -EBUSY: it is claimed
+ * @PAXOS_OP_ADVANCE: end those delays in the queue @key that have at most @ttl left, as this
+ *	host knows them; the @count of items, and whether there may be @more
  */
 enum paxos_op {
 	PAXOS_OP_PROPOSE = 1,
@@ -168,6 +173,8 @@ enum paxos_op {
 	PAXOS_OP_EXTEND,
 	PAXOS_OP_RELEASE,
 	PAXOS_OP_NEXT_QUEUE,
+	PAXOS_OP_REMOVE,
+	PAXOS_OP_ADVANCE,
 };
 
 /* Without PREFIX or RANGE, a request is about @key alone. */
@@ -185,9 +192,10 @@ enum paxos_flag {
 	PAXOS_F_SMALL = 1 << 10,	/* GET, WATCH: large values may come empty */
 	PAXOS_F_BULK = 1 << 11,		/* TXN: up to PAXOS_KV_BULK_MAX bytes */
 	PAXOS_F_INITIAL = 1 << 12,	/* LIMIT: only if it has never been set */
-	PAXOS_F_DEAD = 1 << 13,		/* POP, RELEASE: a dead letter */
+	PAXOS_F_DEAD = 1 << 13,		/* POP, RELEASE, REMOVE: a dead letter */
 	PAXOS_F_OLDEST = 1 << 14,	/* GET: only the key that was created first */
 	PAXOS_F_NEWEST = 1 << 15,	/* GET: or last, before revision @number (0: any) */
+	PAXOS_F_UNCOUNTED = 1 << 16,	/* RELEASE: this delivery was no attempt */
 };
 
 /**

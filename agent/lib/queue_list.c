@@ -9,6 +9,11 @@ struct claim {
 	uint64_t position;
 };
 
+static uint32_t job_reach(const struct job *job)
+{
+	return job->call.op == PAXOS_OP_POP ? 0 : job->flags & PAXOS_F_LOCAL;
+}
+
 static int by_id(const void *a, const void *b)
 {
 	return strcmp(a, b);
@@ -93,7 +98,7 @@ static void list_part(struct job *job, enum part part)
 	else
 		job_step(job, (struct paxos_request){
 			.op = PAXOS_OP_LIST,
-			.flags = PAXOS_F_PREFIX | (part == CLAIM ? 0 : PAXOS_F_LOCAL),
+			.flags = PAXOS_F_PREFIX | (part == CLAIM ? job_reach(job) : PAXOS_F_LOCAL),
 			.key = paxos_string(queue_parts[part]),
 			.revision = job->revision,
 		}, take);
@@ -148,7 +153,7 @@ static void counted(void *context, const struct paxos_result *result)
 void job_length(struct job *job)
 {
 	job_step(job, (struct paxos_request){
-		.op = PAXOS_OP_GET, .flags = PAXOS_F_PREFIX | F_QUEUE,
+		.op = PAXOS_OP_GET, .flags = PAXOS_F_PREFIX | F_QUEUE | job_reach(job),
 	}, counted);
 }
 
@@ -186,7 +191,7 @@ static void seek(struct job *job, struct paxos_bytes from, struct paxos_bytes af
 {
 	job_step(job, (struct paxos_request){
 		.op = PAXOS_OP_GET,
-		.flags = PAXOS_F_RANGE | PAXOS_F_KEYS,
+		.flags = PAXOS_F_RANGE | PAXOS_F_KEYS | job_reach(job),
 		.key = from,
 		.end = paxos_string("queue0"),
 		.after = after,

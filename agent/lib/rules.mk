@@ -35,7 +35,7 @@ install-lib: $(LIB_SHARED)
 	ln -sf $(LIB_SONAME) $(DESTDIR)$(LIBDIR)/libpaxosclient.so
 	install -m 644 agent/lib/paxosclient.h $(DESTDIR)$(INCLUDEDIR)
 	install -m 644 $(UAPI_HEADERS) $(DESTDIR)$(INCLUDEDIR)/linux
-	install -m 644 agent/lib/examples/elect.c $(LIB_DOC)/examples
+	install -m 644 agent/lib/examples/elect.c agent/lib/examples/jobs.py $(LIB_DOC)/examples
 	sed -e '/^#/d; s|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' \
 		-e 's|@LIBDIR@|$(LIBDIR:$(PREFIX)/%=$${prefix}/%)|' \
 		-e 's|@INCLUDEDIR@|$(INCLUDEDIR:$(PREFIX)/%=$${prefix}/%)|' \
@@ -51,7 +51,7 @@ uninstall-lib:
 			pkgconfig/paxosclient.pc) \
 		$(addprefix $(DESTDIR)$(INCLUDEDIR)/,paxosclient.h $(UAPI_HEADERS:uapi/%=%)) \
 		$(addprefix $(LIB_MAN)/,paxosclient.3 $(LIB_PAGES)) \
-		$(LIB_DOC)/examples/elect.c
+		$(LIB_DOC)/examples/elect.c $(LIB_DOC)/examples/jobs.py
 	for dir in $(LIB_DOC)/examples $(LIB_DOC); do \
 		! [ -d $$dir ] || rmdir --ignore-fail-on-non-empty $$dir || exit; \
 	done

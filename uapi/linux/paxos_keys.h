@@ -16,6 +16,7 @@
  *	queue/NAME/claim/ID	somebody was given the item
  *	queue/NAME/order.delay/ID	its place, while it is delayed
  *	queue/NAME/order.dead/ID	its place, if it is a dead letter
+ *	queue/NAME/paxos.due/TIME/ID	the timer of a delayed item
  *
  * and so does paxos-dlm, with these keys among others:
  *
@@ -36,11 +37,16 @@
  *	dlm/history/former/ID	a cluster that it succeeds, with the addresses of that
  *				one's agents: "1=ADDRESS:PORT 2=ADDRESS:PORT"
  *
- * Each of these belongs to a lease that is kept, except the places and the items of a
+ * Each of these belongs to a lease that is kept, except the places, items and timers of a
  * queue, and dlm/fence/, dlm/maintenance, dlm/lock/ and dlm/history/.
  *
  * The value of a place or a claim is up to three little-endian 64-bit numbers: when the
  * item was pushed, in seconds since 1970; how often it was delivered; its last claimant.
+ * In the place of a dead letter, the reason may follow as text.
+ *
+ * A delay ends with the lease of the item's place or, if that has none, at a time in ms since
+ * 1970. That time is a fourth number in the place, and has 15 digits in the timer's key. The
+ * timer's value is the first three numbers. It is void unless it has the place's mod revision.
  *
  * The create revision of a key in lock/ or elect/ is its place in the queue and,
  * once nobody is ahead of it, the fencing token.
@@ -88,6 +94,7 @@
 #define PAXOS_KEYS_CLAIM	"claim"
 #define PAXOS_KEYS_DELAY	"order.delay"
 #define PAXOS_KEYS_DEAD		"order.dead"
+#define PAXOS_KEYS_DUE		"paxos.due"
 
 /*
  * The terms of a claim: its time in ms, plus either ATTEMPT times the deliveries that an
@@ -167,6 +174,7 @@ paxos_keys_owner(const void *key, unsigned int len, unsigned long long lease)
 		{ PAXOS_KEYS_OF_QUEUE,		"queue/N/claim/N" },
 		{ PAXOS_KEYS_OF_QUEUE,		"queue/N/order.delay/N" },
 		{ PAXOS_KEYS_OF_QUEUE,		"queue/N/order.dead/N" },
+		{ PAXOS_KEYS_OF_QUEUE,		"queue/N/paxos.due/D/N" },
 		{ PAXOS_KEYS_OF_SERVICE,	"service/N/N" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/cluster/D" },
 		{ PAXOS_KEYS_OF_DLM,		"dlm/host/D" },

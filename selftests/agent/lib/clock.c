@@ -22,6 +22,8 @@ static struct timer {
 	u64 when;
 } timers[TIMERS];
 
+time_t clock_epoch;
+
 static struct timer *timer_of(int fd)
 {
 	unsigned int i;
@@ -56,9 +58,10 @@ void clock_step(u64 until)
 int __wrap_clock_gettime(clockid_t clock, struct timespec *now)
 {
 	/* libFuzzer times itself by it. */
-	if (clock == CLOCK_REALTIME)
+	if (clock == CLOCK_REALTIME && !clock_epoch)
 		return __real_clock_gettime(clock, now);
 	*now = (struct timespec){ fake.now / 1000, fake.now % 1000 * 1000000 };
+	now->tv_sec += clock == CLOCK_REALTIME ? clock_epoch : 0;
 	return 0;
 }
 

@@ -62,6 +62,8 @@ void overrun_all(void);
 
 /* clock.c. One step of time, up to @until: to the next tick or timer. */
 void clock_step(u64 until);
+/* Unless this is 0, the wall clock is virtual, too, and so many seconds ahead. */
+extern time_t clock_epoch;
 
 /* harness.c */
 extern struct paxos_client *client;

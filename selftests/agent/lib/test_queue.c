@@ -298,6 +298,125 @@ static void test_delays_and_dead_letters(void **state)
 	fails(-EINVAL, POP(.limit = 1, .flags = PAXOS_F_DEAD));
 }
 
+#define DELAYED(name, ms)	REQUEST(PUSH, .key = S("q"), .id = S(name), .value = S("1"), .ttl = ms)
+#define REMOVE(name, how)	REQUEST(REMOVE, .key = S("q"), .id = S(name), .flags = how)
+#define ADVANCE(ms)		REQUEST(ADVANCE, .key = S("q"), .ttl = ms)
+
+static void test_delays_take_no_lease_and_end_on_time(void **state)
+{
+	const u64 begun = fake.now;
+
+	works(DELAYED("late", 7300));
+	works(PUSH("z", "1"));
+	works(RELEASE("z", pop("z=1"), .ttl = 2500));
+	assert_no_lease();
+	assert_int_equal(works(POP(.number = 9000))->deliveries, 2);
+	assert_in_range(fake.now - begun, 2500, 2600);
+	assert_string_equal(show(works(POP(.number = 9000))), "late=1");
+	assert_in_range(fake.now - begun, 7300, 7400);
+}
+
+static void test_a_pop_costs_the_same_beside_many_delayed_items(void **state)
+{
+	const size_t few = cost(POP(), 0, 1);
+	char id[20];
+
+	for (int i = 0; i < 600; i++) {
+		snprintf(id, sizeof(id), "%d", i);
+		works(DELAYED(id, 1000));
+	}
+	assert_int_equal(cost(POP(), 1, 2), few);
+	fails(-EBUSY, POP());
+	assert_false(works(ADVANCE(0))->more);
+	while (works(ADVANCE(1001))->more)
+		;
+	assert_int_equal(works(LENGTH)->delayed, 0);
+	assert_length(602, 2);
+}
+
+/* The first has read the timer, and is slow. Meanwhile the item is taken, and delayed again. */
+static void test_a_delay_ends_only_once(void **state)
+{
+	struct outcome slow;
+
+	works(DELAYED("a", 1000));
+	inject(FAULT_HOLD, PAXOS_KV_CMD_TXN, 1);
+	submit(&slow, ADVANCE(2000));
+	run(0);
+	assert_int_equal(works(ADVANCE(2000))->count, 1);
+	works(RELEASE("a", pop("a=1"), .ttl = 5000));
+	release(0);
+	run(0);
+	assert_ended(&slow, 0);
+	assert_int_equal(slow.last.count, 0);
+	fails(-ENODATA, POP(.number = 4900));
+	works(POP(.number = 200));
+}
+
+/* That is also how the programs of 1.6 and modules delay an item. */
+static void test_without_room_a_delay_takes_a_lease(void **state)
+{
+	u64 token;
+
+	works(PUSH("a", "1"));
+	token = pop("a=1");
+	inject(FAULT_REFUSE, PAXOS_KV_CMD_TXN, 1, -ENOSPC, "over the quota");
+	works(RELEASE("a", token, .ttl = 3000));
+	assert_non_null(kv_lease_after(&fake.replicas[0].store, 0));
+	fails(-ENODATA, POP(.number = 2900));
+	assert_int_equal(works(POP(.number = 300))->deliveries, 2);
+}
+
+static void test_a_timer_that_is_void_or_foreign_moves_nothing(void **state)
+{
+	works(PUT("queue/q/paxos.due/0/mine", ""));
+	works(PUT("queue/q/paxos.due/000000000000001/gone", ""));
+	works(DELAYED("a", 10));
+	assert_string_equal(show(works(POP(.number = 100))), "a=1");
+	assert_length(1, 1);
+	assert_string_equal(show(works(REQUEST(LIST, .flags = PAXOS_F_PREFIX,
+					       .key = S("queue/q/paxos.due/")))),
+			    "queue/q/paxos.due/0/mine=");
+}
+
+static void test_an_uncounted_delivery_and_a_reason(void **state)
+{
+	const struct paxos_result *result;
+
+	works(PUSH("z", "1"));
+	works(PUSH("a", "2"));
+	works(RELEASE("z", pop("z=1"), .flags = PAXOS_F_UNCOUNTED));
+	result = works(POP(.limit = 1));
+	assert_true(!strcmp(show(result), "z=1") && result->deliveries == 1);
+	works(RELEASE("z", result->revision, .flags = PAXOS_F_DEAD, .value = S("why")));
+	result = works(REQUEST(GET, .key = S("queue/q/order.dead/z")));
+	assert_string_equal((const char *)result->pairs->value.at + 24, "why");
+	works(RELEASE("z", works(POP(.flags = PAXOS_F_DEAD))->revision, .ttl = 100));
+	pop("a=2");
+	assert_int_equal(works(POP(.number = 200))->deliveries, 1);
+	fails(-EINVAL, RELEASE("z", 1, .flags = PAXOS_F_DEAD | PAXOS_F_UNCOUNTED));
+	fails(-EINVAL, RELEASE("z", 1, .flags = PAXOS_F_DEAD, .value = S(filler(PAXOS_REASON_MAX + 1))));
+}
+
+static void test_items_are_removed(void **state)
+{
+	u64 token;
+
+	works(PUSH("z", "1"));
+	works(PUSH("a", "2"));
+	works(DELAYED("b", 1000));
+	token = pop("z=1");
+	fails(-EBUSY, REMOVE("z", 0));
+	works(RELEASE("z", token, .flags = PAXOS_F_DEAD));
+	fails(-ENOKEY, REMOVE("z", 0));
+	fails(-ENOKEY, REMOVE("a", PAXOS_F_DEAD));
+	works(REMOVE("z", PAXOS_F_DEAD));
+	works(REMOVE("a", 0));
+	works(REMOVE("b", 0));
+	fails(-ENOKEY, REMOVE("b", 0));
+	assert_int_equal(fake.replicas[0].store.live, 0);
+}
+
 static void test_queues_are_listed(void **state)
 {
 	works(PUT("queue/a/not-ours", ""));
@@ -374,8 +493,16 @@ int main(void)
 		TEST(test_an_item_takes_two_slots_and_an_empty_queue_none),
 		TEST(test_a_client_that_loses_defers_to_the_winner),
 		TEST(test_delays_and_dead_letters),
+		TEST(test_delays_take_no_lease_and_end_on_time),
+		TEST(test_a_pop_costs_the_same_beside_many_delayed_items),
+		TEST(test_a_delay_ends_only_once),
+		TEST(test_without_room_a_delay_takes_a_lease),
+		TEST(test_a_timer_that_is_void_or_foreign_moves_nothing),
+		TEST(test_an_uncounted_delivery_and_a_reason),
+		TEST(test_items_are_removed),
 		TEST(test_a_claim_with_a_lease_of_its_own_is_settled),
 	};
 
+	clock_epoch = 1800000000;
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
