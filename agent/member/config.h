@@ -38,6 +38,8 @@
 #define CONFIG_SNAPSHOTS_KEPT_MAX	100
 #define CONFIG_SNAPSHOTS_KEPT_DEFAULT	2
 #define CONFIG_RETIRED_MAX	8
+#define CONFIG_QUEUES_MAX	32
+#define CONFIG_QUEUE_SIZE	64
 #define CONFIG_MEMORY_DEFAULT	(64U << 20)	/* the kernel's */
 
 #define CONFIG_GRANTS_MAX	128
@@ -93,6 +95,7 @@ struct config_member {
  * @election: Election: the agents elect a leader by themselves
  * @transfer_rate: TransferRate, in bytes a second, 0: it follows the load
  * @metrics: Metrics, an absolute path that ends in .prom, or ""
+ * @queues: MetricsQueues, and then ""
  * @log_space: LogSpace, in bytes, 0: no limit
  * @snapshot_after: SnapshotAfter, in bytes
  * @snapshots_kept: SnapshotsKept
@@ -133,6 +136,7 @@ struct config {
 	bool election;
 	uint32_t transfer_rate;
 	char metrics[PATH_MAX];
+	char queues[CONFIG_QUEUES_MAX + 1][CONFIG_QUEUE_SIZE];
 	uint64_t log_space;
 	uint64_t snapshot_after;
 	uint32_t snapshots_kept;

@@ -179,7 +179,8 @@ static int set_transfer_rate(struct parser *parser, const char *value)
 	return 0;
 }
 
-static int set_retired(struct parser *parser, const char *value)
+/* Split @value into at most @max @names, each of which has @size bytes. */
+static int set_names(char *names, size_t size, unsigned int max, const char *value)
 {
 	static const char between[] = ", \t";
 	unsigned int n = 0;
@@ -187,12 +188,32 @@ static int set_retired(struct parser *parser, const char *value)
 
 	do {
 		length = strcspn(value, between);
-		if (!length || length > PAXOS_NL_NAME_MAX ||
-		    n == CONFIG_RETIRED_MAX)
+		if (!length || length >= size || n == max)
 			return -1;
-		memcpy(parser->config->retired[n++], value, length);
+		memcpy(names + size * n++, value, length);
 		value += length + strspn(value + length, between);
 	} while (*value);
+	return 0;
+}
+
+static int set_retired(struct parser *parser, const char *value)
+{
+	return set_names((char *)&parser->config->retired, PAXOS_NL_NAME_MAX + 1,
+			 CONFIG_RETIRED_MAX, value);
+}
+
+/* A name that came twice would make Prometheus reject the whole page. */
+static int set_queues(struct parser *parser, const char *value)
+{
+	struct config *config = parser->config;
+
+	if (strchr(value, '/') ||
+	    set_names((char *)&config->queues, CONFIG_QUEUE_SIZE, CONFIG_QUEUES_MAX, value))
+		return -1;
+	for (unsigned int i = 0; *config->queues[i]; i++)
+		for (unsigned int j = 0; j < i; j++)
+			if (!strcmp(config->queues[i], config->queues[j]))
+				return -1;
 	return 0;
 }
 
@@ -305,6 +326,8 @@ const struct key config_keys[KEYS_MAX] = {
 	{ GROUP, "StateDirectory", set_state_directory, "an absolute path" },
 	{ GROUP, "Metrics", CONFIG_STRING(METRICS, AT(metrics),
 	  "an absolute path that ends in .prom") },
+	{ GROUP, "MetricsQueues", set_queues,
+	  "a list of 1 to 32 different names of up to 63 bytes, without /" },
 	{ GROUP, "Durability", CONFIG_WORD(AT(durability), durabilities, "sync or memory") },
 	{ GROUP, "Interval",
 	  CONFIG_RANGE(TIME, AT(interval), CONFIG_INTERVAL_MIN, CONFIG_INTERVAL_MAX,
@@ -397,6 +420,7 @@ static const struct {
 	{ "PrepareQuorum", FIELD(q1), FIRST },
 	{ "AcceptQuorum", FIELD(q2), FIRST },
 	{ "Metrics", FIELD(metrics), "the file is being written" },
+	{ "MetricsQueues", FIELD(queues), "it is set when the agent starts" },
 	{ "LogSpace", FIELD(log_space),
 	  "it determines the size of the log's segments" },
 	{ "RetiredSubsystems", FIELD(retired),

@@ -117,6 +117,26 @@ groups:
           summary: A user with grants stays near its limit of work under way ({{ $labels.limit }})
           description: Further requests have to wait. paxosctl health names the busiest writer.
 
+      - alert: PaxosQueueHasDeadLetters
+        expr: paxos_queue_dead_letters > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A queue has dead letters
+          description: >-
+            paxosctl queue list names the queue, and queue show --dead gives the reasons.
+            Then use queue retry or queue purge --dead.
+
+      - alert: PaxosQueueIsBehind
+        expr: paxos_queue_age_seconds > 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: An item has been in a queue for over an hour
+          description: paxosctl queue list names the queue. Check that its workers run, and what they log.
+
       - alert: PaxosNotAMember
         expr: paxos_standing{is=~"joining|removed"} == 1
         for: 1h

@@ -31,8 +31,8 @@ static const char *const harmless[] = {
 /* Only their names are shown. People paste a secret where its path belongs. */
 static const char *const withheld[] = {
 	"AgentTokenFile", "CipherPriority", "DefaultTokenFile", "FenceCommand", "FenceOption",
-	"KerberosKeytab", "Key", "KeyFile", "NodeMeta", "OtherKey", "OtherKeyFile", "PrivateKey",
-	"ReadOnlyTokenFile", "SASLUserFile", "SuperDigest", "TokenFile", NULL,
+	"KerberosKeytab", "Key", "KeyFile", "MetricsQueues", "NodeMeta", "OtherKey", "OtherKeyFile",
+	"PrivateKey", "ReadOnlyTokenFile", "SASLUserFile", "SuperDigest", "TokenFile", NULL,
 };
 
 static bool is_listed(const char *const *names, const char *name)

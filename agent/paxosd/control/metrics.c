@@ -11,6 +11,7 @@
 #include "base/say.h"
 #include "control/failover.h"
 #include "control/metrics.h"
+#include "control/queues.h"
 #include "control/usage.h"
 #include "runtime/progress.h"
 #include "sync/replica.h"
@@ -61,6 +62,7 @@ static bool fill(FILE *out, void *context)
 	struct service_figures *services = failover_figures();
 	struct control_encryption encryption;
 	struct control_progress progress;
+	struct queues_figures queues;
 	struct metrics_sources sources = {
 		.id = config->group,
 		.group = group,
@@ -69,6 +71,8 @@ static bool fill(FILE *out, void *context)
 		.progress = &progress,
 		.usage = usage_shares.known ? &usage_shares : NULL,
 		.services = services,
+		.queues = queues_figures(&queues) ? &queues : NULL,
+		.config = config,
 		.snapshot_size = atomic_load(&replica.snapshots.size),
 	};
 

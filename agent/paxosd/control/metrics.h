@@ -12,6 +12,8 @@
 #include "member/netlink.h"
 #include "storage/counters.h"
 
+struct config;
+struct queues_figures;
 struct service_figures;
 struct usage_shares;
 
@@ -33,6 +35,7 @@ void metrics_batch(struct metrics_disk *disk, uint64_t ns, uint64_t bytes);
  * @progress: of long work
  * @usage: of the limits of users and gateways
  * @services: see failover_figures()
+ * @queues: their figures; @config: with their names
  * @snapshot_size: see &snapshots.size
  */
 struct metrics_sources {
@@ -47,6 +50,8 @@ struct metrics_sources {
 	const struct control_progress *progress;
 	const struct usage_shares *usage;
 	const struct service_figures *services;
+	const struct queues_figures *queues;
+	const struct config *config;
 	uint64_t snapshot_size;
 };
 

@@ -209,7 +209,7 @@ const struct format format_paxosd = {
 		  "?HeartbeatPort = <7500~0~7400>|?Window = <256~8~255>|"
 		  "?LogSize = <8192~256~131072>|?Memory = <128M~1025M>|?TransferRate = 32M/s|"
 		  "?LogSpace = <4G~15M~127M>|?SnapshotAfter = <1.5G~1023K>|"
-		  "?SnapshotsKept = <3~0~101>|"
+		  "?SnapshotsKept = <3~0~101>|?MetricsQueues = mail, <billing~mail~a/b>|"
 		  "?RetiredSubsystems = counter, <old~a b c d e f g h~sixteen_letters_>|"
 		  "?FeatureLevel = <5~256>|?PrepareQuorum = <2~3~1>\nAcceptQuorum = <1~3>|"
 		  "?Grant = app$ <write~own> app$/ <8M~15K><~*129>|"

@@ -678,6 +678,26 @@ tests:
           - {labels: '{alertname="PaxosLinkLosingPackets",kind="link_loss"}', value: 1}
           - {labels: '{alertname="PaxosQuotaFillingUp",kind="quota"}', value: 1}
 
+  - name: a queue falls behind, and then has dead letters
+    interval: 1m
+    input_series:
+      - series: paxos_queue_age_seconds{queue="mail"}
+        values: 3000+60x19 0x10
+      - series: paxos_queue_dead_letters{queue="mail"}
+        values: 0x19 2x10
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="PaxosQueueIsBehind",queue="mail"}', value: 1}
+      - expr: *firing
+        eval_time: 28m
+        exp_samples:
+          - {labels: '{alertname="PaxosQueueHasDeadLetters",queue="mail"}', value: 1}
+
   - name: a gateway warns before it refuses
     interval: 1m
     input_series:

@@ -7,6 +7,7 @@
 #include <linux/genetlink.h>
 #include "control/failover.h"
 #include "control/metrics.h"
+#include "control/queues.h"
 #include "control/usage.h"
 #include "runtime/warnings.h"
 
@@ -80,6 +81,8 @@ int main(int argc, char **argv)
 	};
 	static struct metrics_times round_trips[PAXOS_NL_MEMBERS_MAX];
 	static const struct service_figures services[] = { { .name = "web" }, { .name = "" } };
+	static const struct config config = { .queues = { "mail" } };
+	static const struct queues_figures queues;
 	static struct usage_shares usage;
 	static struct metrics_disk disk;
 	const struct metrics_sources sources = {
@@ -94,6 +97,8 @@ int main(int argc, char **argv)
 		.progress = &progress,
 		.usage = &usage,
 		.services = services,
+		.queues = &queues,
+		.config = &config,
 	};
 
 	(void)argc;

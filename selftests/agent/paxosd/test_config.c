@@ -209,7 +209,7 @@ static void test_unknown_things(void **state)
 	refuse("[Gruppe]\n", 1, NULL,
 	       "unknown section; there are [Group] and [Member]");
 	refuse(GROUP "Colour = red\n", 6, NULL,
-	       "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Encryption, Self, StateDirectory, Metrics, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, DSCP, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum, Grant");
+	       "unknown key 'Colour'; [Group] takes Id, Cluster, Key, KeyFile, OtherKey, OtherKeyFile, Encryption, Self, StateDirectory, Metrics, MetricsQueues, Durability, Interval, Adaptive, Threshold, TimeoutMin, TimeoutMax, Election, AutoReplace, Roaming, Realtime, DSCP, HeartbeatPort, Window, LogSize, Memory, TransferRate, LogSpace, SnapshotAfter, SnapshotsKept, RetiredSubsystems, FeatureLevel, PrepareQuorum, AcceptQuorum, Grant");
 	refuse(GROUP "[Member]\n  Port = 1\n", 7, NULL,
 	       "unknown key 'Port'; [Member] takes Id, Address, Role, Priority, SecondAddress");
 	refuse(GROUP "Durability sync\n", 6, NULL,
@@ -268,6 +268,8 @@ static void test_bad_values(void **state)
 		{ { "Metrics = paxos.prom", "Metrics = /run/paxos.txt",
 		    "Metrics = .prom" },
 		  "Metrics must be an absolute path that ends in .prom" },
+		{ { "MetricsQueues = ,", "MetricsQueues = a/b", "MetricsQueues = a b, a" },
+		  "MetricsQueues must be a list of 1 to 32 different names of up to 63 bytes, without /" },
 		{ { "Durability = maybe", "Durability =" },
 		  "Durability must be sync or memory" },
 		{ { "Interval = 100", "Interval = 4ms", "Interval = 10001ms",
