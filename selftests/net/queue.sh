@@ -58,7 +58,7 @@ a_command_ends_with_its_claim_and_a_stopped_worker_gives_it_back() {
 	local worker
 	queue 1 push jobs long
 	spawn 3 paxosctl queue work --ttl 3s jobs -- sh -c \
-		'setsid sleep 600 & echo $!; wait' >"$work/pids"
+		'setsid sleep 600 & echo $!; wait' >"$work/pids" 2>"$work/said"
 	worker=$!
 	until_true has_lines "$work/pids" 1 .
 	cluster cut 1 3
@@ -67,6 +67,8 @@ a_command_ends_with_its_claim_and_a_stopped_worker_gives_it_back() {
 	gone "$(<"$work/pids")"
 	cluster heal
 	until_true has_lines "$work/pids" 2 .
+	kill "$worker"
+	until_true has_lines "$work/said" 1 'a second signal'
 	kill "$worker"
 	wait "$worker"
 	gone "$(tail -n 1 "$work/pids")"

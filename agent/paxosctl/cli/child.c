@@ -466,7 +466,7 @@ bool child_finished(struct child *child, int *status)
 	return false;
 }
 
-int child_pause(const struct child *child, int fd, int ms)
+int child_await(const struct child *child, int fd, int ms)
 {
 	struct pollfd polled[] = {
 		{ signalfd(-1, &child->signals, SFD_CLOEXEC), POLLIN, 0 },
@@ -480,11 +480,23 @@ int child_pause(const struct child *child, int fd, int ms)
 		close(polled[0].fd);
 	signal = sigtimedwait(&child->signals, NULL, &(struct timespec){ 0 });
 	for (i = 0; i < COUNT(passed_on); i++)
-		if (signal == passed_on[i]) {
-			tell_guard(child, signal);
+		if (signal == passed_on[i])
 			return signal;
-		}
 	return 0;
+}
+
+void child_signal(const struct child *child, int signal)
+{
+	tell_guard(child, signal);
+}
+
+int child_pause(const struct child *child, int fd, int ms)
+{
+	const int signal = child_await(child, fd, ms);
+
+	if (signal)
+		child_signal(child, signal);
+	return signal;
 }
 
 void child_kill(struct child *child)

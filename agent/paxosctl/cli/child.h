@@ -95,6 +95,9 @@ bool child_finished(struct child *child, int *status);
  * has ended, to the groups that it left running. Returns the one that did, or 0.
  */
 int child_pause(const struct child *child, int fd, int ms);
+/* The two halves of child_pause(), for an owner that decides which signals go to the command. */
+int child_await(const struct child *child, int fd, int ms);
+void child_signal(const struct child *child, int signal);
 /* Kill the command and all that it started, in any group or session, and wait for that. */
 void child_kill(struct child *child);
 /* Call this after it has ended or was killed. What it left running stays. */

@@ -10,10 +10,13 @@
 #include "paxosctl/cli/subcommands.h"
 #include "recipe.h"
 
+#define DELAY_MAX_MS	(30 * 86400000U)
+
 const struct option_spec queue_push_options[] = {
 	OPTION_GROUP,
 	OPTION_TIMEOUT,
 	{ "id", 0, "NAME", "ID of the item; a repeated push is ignored" },
+	{ "delay", 0, "TIME", "do not deliver it for this long (default: 0s)" },
 	OPTION_VALUE_FILE,
 	OPTION_END
 };
@@ -34,8 +37,28 @@ const struct option_spec queue_release_options[] = {
 	OPTION_TIMEOUT,
 	{ "delay", 0, "TIME", "do not deliver it for this long (default: 0s)" },
 	{ "dead", 0, NULL, "make it a dead letter" },
+	{ "reason", 0, "TEXT", "why it becomes one" },
+	{ "uncounted", 0, NULL, "do not count this delivery as an attempt" },
 	OPTION_END
 };
+
+const struct option_spec queue_retry_options[] = {
+	OPTION_GROUP,
+	OPTION_TIMEOUT,
+	{ "delayed", 0, NULL, "end all delays instead" },
+	OPTION_END
+};
+
+static int argument_delay(const struct arguments *arguments, uint64_t *delay)
+{
+	const char *text = argument(arguments, "delay");
+	uint32_t ms = 0;
+
+	if (text && parse_time(arguments, "--delay", text, 0, DELAY_MAX_MS, &ms))
+		return EXIT_ERROR;
+	*delay = ms;
+	return EXIT_FINE;
+}
 
 int run_queue_push(const struct arguments *arguments)
 {
@@ -49,7 +72,7 @@ int run_queue_push(const struct arguments *arguments)
 	char drawn[17];
 	int result;
 
-	if (check_name(arguments, request.key.at) ||
+	if (check_name(arguments, request.key.at) || argument_delay(arguments, &request.ttl) ||
 	    (id && check_name(arguments, id)))
 		return EXIT_ERROR;
 	if (getrandom(&number, sizeof(number), 0) != sizeof(number))
@@ -189,48 +212,74 @@ int run_queue_extend(const struct arguments *arguments)
 
 int run_queue_release(const struct arguments *arguments)
 {
-	uint32_t delay = 0;
-
-	if (argument_time(arguments, "delay", 0, &delay))
-		return EXIT_ERROR;
-	return use_claim(arguments, (struct paxos_request){
+	const char *reason = argument(arguments, "reason");
+	const bool dead = argument(arguments, "dead"), uncounted = argument(arguments, "uncounted");
+	struct paxos_request request = {
 		.op = PAXOS_OP_RELEASE,
-		.flags = argument(arguments, "dead") ? PAXOS_F_DEAD : 0,
-		.ttl = delay,
-	});
+		.flags = (dead ? PAXOS_F_DEAD : 0) | (uncounted ? PAXOS_F_UNCOUNTED : 0),
+		.value = paxos_string(reason ?: "released with --dead"),
+	};
+
+	if (reason && !dead)
+		return wrong(arguments, "only a dead letter has a reason: add --dead");
+	return argument_delay(arguments, &request.ttl) ?: use_claim(arguments, request);
 }
 
-/* It counts the dead letters first, because they may die again meanwhile. */
-int run_queue_retry(const struct arguments *arguments)
+/* It counts the items first, because they may fail again meanwhile. */
+static int retry_delayed(struct store *store, struct paxos_bytes name, uint64_t *done)
 {
-	const struct paxos_bytes name = paxos_string(arguments->operands[0]);
+	const uint64_t delayed = store->result->delayed;
+	int result;
+
+	do {
+		result = store_call(store, &(struct paxos_request){
+			.op = PAXOS_OP_ADVANCE, .key = name, .ttl = UINT64_MAX,
+		});
+		*done += store->result->count;
+	} while (!result && store->result->more && *done < delayed);
+	return result;
+}
+
+static int retry_dead(struct store *store, struct paxos_bytes name, uint64_t *done)
+{
 	const struct paxos_request pop = { .op = PAXOS_OP_POP, .flags = PAXOS_F_DEAD, .key = name };
 	struct paxos_request release = { .op = PAXOS_OP_RELEASE, .key = name };
 	const struct paxos_result *popped;
-	uint64_t dead, done = 0;
-	struct store store;
-	int result;
+	int result = EXIT_FINE;
 
-	if (check_name(arguments, name.at) || store_open(arguments, &store))
-		return EXIT_ERROR;
-	result = store_call(&store, &(struct paxos_request){ .op = PAXOS_OP_LENGTH, .key = name });
-	for (dead = store.result->dead; !result && done < dead; done += !result) {
-		popped = paxos_call(store.client, &pop);
+	for (const uint64_t dead = store->result->dead; !result && *done < dead; *done += !result) {
+		popped = paxos_call(store->client, &pop);
 		if (!popped->n_pairs) {
 			if (popped->error != -ENODATA && popped->error != -EBUSY)
-				result = store_complain(&store, popped->error, popped->text);
+				result = store_complain(store, popped->error, popped->text);
 			break;
 		}
 		release.id = popped->pairs->key;
 		release.revision = popped->revision;
-		result = store_call(&store, &release);
+		result = store_call(store, &release);
 	}
+	return result;
+}
+
+int run_queue_retry(const struct arguments *arguments)
+{
+	const struct paxos_bytes name = paxos_string(arguments->operands[0]);
+	const bool delayed = argument(arguments, "delayed");
+	struct store store;
+	uint64_t done = 0;
+	int result;
+
+	if (check_name(arguments, name.at) || store_open(arguments, &store))
+		return EXIT_ERROR;
+	result = store_call(&store, &(struct paxos_request){ .op = PAXOS_OP_LENGTH, .key = name }) ?:
+		 (delayed ? retry_delayed : retry_dead)(&store, name, &done);
 	if (print_json && (!result || done)) {
 		json_put_object(NULL);
 		json_number("returned", done);
 		json_end();
 	} else if (!result || done) {
-		print("dead letters returned to the queue: %" PRIu64 "\n", done);
+		print("%s returned to the queue: %" PRIu64 "\n",
+		      delayed ? "delayed items" : "dead letters", done);
 	}
 	store_close(&store);
 	return result;

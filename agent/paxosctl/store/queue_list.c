@@ -28,7 +28,7 @@ int run_queue_len(const struct arguments *arguments)
 	return result;
 }
 
-static void cell_age(struct table *table, struct maybe age)
+void cell_age(struct table *table, struct maybe age)
 {
 	if (age.known)
 		table_cell(table, "%" PRIu64 ":%02u:%02u", age.value / 3600,

@@ -28,4 +28,19 @@ int argument_wait(const struct arguments *arguments, uint32_t *ms, bool *given);
 /* Like store_each(), but skips the keys that users have put below @prefix. */
 int recipe_each(struct store *store, const char *prefix, pair_fn take, void *arg);
 
+/* queue_list.c: seconds, as 1:02:03. */
+void cell_age(struct table *table, struct maybe age);
+/* The numbers in the value of an item's place or claim: see linux/paxos_keys.h. */
+enum place_number { PLACE_PUSHED, PLACE_DELIVERIES, PLACE_CLAIMANT, PLACE_DUE };
+/* queue_show.c. 0 if @place lacks it. */
+uint64_t place_number(const struct paxos_pair *place, enum place_number which);
+/*
+ * Read @part of the queue that the first operand names, or only @id there, in *@revision, which
+ * is set if it is 0. The keys in *@copy are ids; free it. Returns an exit status.
+ */
+int items_read(struct store *store, const char *part, const char *id, uint64_t *revision,
+	       struct paxos_result **copy);
+/* The same for the item that the second operand names, which must exist. */
+int item_find(struct store *store, char id[PAXOS_NAME_MAX + 1], struct paxos_result **item);
+
 #endif

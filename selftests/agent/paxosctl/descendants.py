@@ -165,6 +165,9 @@ def test_plain_a_signal_reaches_each_descendant_once_and_kills_none():
     host = Host()
     for kind, how in zip(KINDS, (SIGTERM, SIGHUP, SIGTERM)):
         holder, _ = host.scatter(kind)
+        if kind == "queue work":
+            kill(how, holder)
+            host.says("a second signal")
         kill(how, holder)
         until(lambda: len(text("signalled").split()) >= 2 or host.holder.poll() is not None)
         if kind == "lock":
