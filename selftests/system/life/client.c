@@ -10,6 +10,7 @@
  *	client import N SIZE KEYS MS	keeps N puts under way for so long; prints bytes a second, and failures
  *	client timed MS [RESERVE]	writes a small key now and then for so long; prints the longest write in ms
  *	client batch N [SIZE]	makes N transactions at once, which read a key of SIZE bytes
+ *	client push QUEUE N MS	pushes the items 0 to N - 1, delayed for so long
  *	client put KEY	writes one large value
  *	client leases N	keeps N leases of 3 s in quick succession, five times
  *	client lock	takes and releases a lock for ever
@@ -86,6 +87,7 @@ static void push(void)
 		.key = paxos_string("q"),
 		.id = paxos_string(id),
 		.value = ledger_value(number, &bytes),
+		.ttl = one_in(4) ? 1 + draw(5000) : 0,
 	});
 	ledger_written(number, result->error, result->revision);
 }
@@ -109,7 +111,44 @@ static bool enter(const struct paxos_result *item, uint64_t until, unsigned int 
 	return !result->error && result->succeeded;
 }
 
-/* Acknowledge an item, release it in one of three ways, or forget it. */
+/* Somebody else may have claimed it meanwhile, or it may have become a dead letter. */
+static void release_and_remove(struct paxos_request request)
+{
+	if (paxos_call(client, &request)->error)
+		return;
+	request = (struct paxos_request){
+		.op = PAXOS_OP_REMOVE, .flags = request.flags & PAXOS_F_DEAD, .key = request.key,
+		.id = request.id,
+	};
+	if (!paxos_call(client, &request)->error)
+		reached("an item is removed");
+}
+
+/* Only an item that is in the ledger may leave the queue. */
+static void settle(const struct paxos_result *item, bool entered)
+{
+	const unsigned int way = draw(4);
+	const struct paxos_request release = {
+		.op = PAXOS_OP_RELEASE,
+		.flags = !way ? PAXOS_F_DEAD : one_in(3) ? PAXOS_F_UNCOUNTED : 0,
+		.ttl = way == 1 ? 1 + draw(5000) : 0,
+		.key = paxos_string("q"),
+		.id = item->pairs->key,
+		.value = paxos_string(one_in(2) ? "a reason" : ""),
+		.revision = item->revision,
+	};
+
+	if (!entered)
+		paxos_call(client, &release);
+	else if (one_in(4))
+		release_and_remove(release);
+	else
+		paxos_call(client, &(struct paxos_request){
+			.op = PAXOS_OP_ACK, .key = release.key, .id = release.id, .revision = item->revision,
+		});
+}
+
+/* Acknowledge an item, release it in any way, remove it, or forget it. */
 static void use_queue(void)
 {
 	struct paxos_request request = { .op = PAXOS_OP_POP, .key = paxos_string("q"), .ttl = LOCK_TTL };
@@ -119,20 +158,17 @@ static void use_queue(void)
 
 	if (one_in(2))
 		push();
+	if (one_in(8) && paxos_call(client, &(struct paxos_request){
+		.op = PAXOS_OP_ADVANCE, .key = request.key, .ttl = draw(5000),
+	})->count)
+		reached("a delay is ended early");
 	request.flags = one_in(6) ? PAXOS_F_DEAD : 0;
 	request.limit = request.flags ? 0 : draw(3);
 	request.number = draw(100);
 	until = machine_now() + LOCK_TTL * MILLISECOND * 4 / 5;
 	item = paxos_result_copy(paxos_call(client, &request));
 	if (!item->error && fate && (fate <= 3 || enter(item, until, boot)))
-		paxos_call(client, &(struct paxos_request){
-			.op = fate <= 3 ? PAXOS_OP_RELEASE : PAXOS_OP_ACK,
-			.flags = fate == 1 ? PAXOS_F_DEAD : 0,
-			.ttl = fate == 2 ? 1 + draw(5000) : 0,
-			.key = request.key,
-			.id = item->pairs->key,
-			.revision = item->revision,
-		});
+		settle(item, fate > 3);
 	if (!item->error && item->deliveries > 1)
 		reached("an item is delivered again");
 	free(item);
@@ -447,6 +483,32 @@ static int import(unsigned int count, unsigned int size, unsigned int keys, uint
 	return 0;
 }
 
+static void push_ends(void *context, const struct paxos_result *result)
+{
+	if (result->error)
+		fail("host%u cannot push: %s", this_host->number, result->text);
+	proposals_open--;
+}
+
+static int push_many(const char *queue, unsigned int count, uint64_t delay)
+{
+	struct paxos_request request = { .op = PAXOS_OP_PUSH, .key = paxos_string(queue), .ttl = delay };
+	unsigned int n = 0;
+	char id[16];
+
+	paxos_client_set_timeout(client, 30000);
+	paxos_client_set_batch(client, true);
+	while (n < count || proposals_open) {
+		for (; n < count && proposals_open < PROPOSALS_MAX; n++, proposals_open++) {
+			snprintf(id, sizeof(id), "%u", n);
+			request.id = paxos_string(id);
+			paxos_submit(client, &request, push_ends, NULL);
+		}
+		paxos_client_dispatch(client, -1);
+	}
+	return 0;
+}
+
 static int write_timed(uint64_t duration, unsigned int reserve)
 {
 	const uint64_t end = machine_now() + duration;
@@ -559,6 +621,17 @@ static int print_token(void)
 	return 0;
 }
 
+static bool is_timer_in_force(const struct paxos_result *queue, const struct paxos_pair *timer)
+{
+	char place[64];
+
+	snprintf(place, sizeof(place), "order.delay%s", strrchr(timer->key.at, '/'));
+	for (size_t i = 0; i < queue->n_pairs; i++)
+		if (!strcmp(queue->pairs[i].key.at, place))
+			return queue->pairs[i].mod == timer->mod;
+	return false;
+}
+
 /* Add the items that have a place in the queue at @revision to the *@n *@keys. */
 static int list_queue(uint64_t revision, uint64_t **keys, size_t *n)
 {
@@ -568,19 +641,24 @@ static int list_queue(uint64_t revision, uint64_t **keys, size_t *n)
 		.space = paxos_string(QUEUE),
 		.revision = revision,
 	});
-	size_t i, items = 0, places = 0;
+	size_t i, items = 0, places = 0, delays = 0;
 	const char *key;
 
 	*keys = reallocarray(*keys, *n + result->n_pairs + 1, sizeof(**keys));
 	for (i = 0; i < result->n_pairs; i++) {
 		key = result->pairs[i].key.at;
+		delays += !strncmp(key, "order.delay/", 12) && !result->pairs[i].lease;
 		if (!strncmp(key, "item/", 5))
 			items++;
+		else if (!strncmp(key, "paxos.due/", 10))
+			delays -= is_timer_in_force(result, &result->pairs[i]);
 		else if (strncmp(key, "claim/", 6))
 			(*keys)[*n + places++] = strtoull(strchr(key, '/') + 1, NULL, 10);
 	}
 	if (places != items)
 		fail("host%u has %zu items in %zu places", this_host->number, items, places);
+	if (delays)
+		fail("host%u has %zd more delayed items than timers", this_host->number, delays);
 	*n += places;
 	return result->error;
 }
@@ -635,6 +713,8 @@ int main(int argc, char **argv)
 		return write_timed(atoi(argv[2]) * MILLISECOND, argc > 3 ? atoi(argv[3]) : 0);
 	if (!strcmp(argv[1], "batch"))
 		return batch(atoi(argv[2]), argc > 3 ? atoi(argv[3]) : 0);
+	if (!strcmp(argv[1], "push"))
+		return push_many(argv[2], atoi(argv[3]), atoi(argv[4]));
 	if (!strcmp(argv[1], "put"))
 		return put_large(argv[2]) ? 1 : 0;
 	if (!strcmp(argv[1], "leases"))

@@ -16,6 +16,8 @@ static const struct path common[] = {
 	{ "a batch has an unknown outcome" },
 	{ "a lock passes to another host" },
 	{ "an item is delivered again" },
+	{ "an item is removed" },
+	{ "a delay is ended early" },
 	{ "a lock is lost" },
 	{ "a paused host believes in a lock that has passed on" },
 	{ "every host commits despite a lost link" },

@@ -106,14 +106,15 @@ static pid_t child_reap(pid_t pid, int *status)
 	return result;
 }
 
+/* WUNTRACED reports no stops. */
 LIBC(pid_t, waitpid, pid_t pid, int *status, int options)
 {
 	pid_t result;
 
-	if (!pid || pid < -1 || options & ~WNOHANG)
+	if (!pid || pid < -1 || options & ~(WNOHANG | WUNTRACED))
 		fail("this use of waitpid is not simulated");
 	process_call();
-	while (!(result = child_reap(pid, status)) && !options) {
+	while (!(result = child_reap(pid, status)) && !(options & WNOHANG)) {
 		task_watch(&this_process->changed);
 		process_block(FOREVER);
 	}

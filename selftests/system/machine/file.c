@@ -158,7 +158,7 @@ LIBC(int, dup2, int fd, int to)
 
 LIBC(int, fcntl, int fd, int command, ...)
 {
-	const int settable = O_NONBLOCK | O_DIRECT | O_APPEND;
+	const int settable = O_NONBLOCK | O_DIRECT | O_APPEND | O_ASYNC;
 	struct open_file *file = file_of(fd, NULL);
 	va_list args;
 	int value;
@@ -176,7 +176,8 @@ LIBC(int, fcntl, int fd, int command, ...)
 		this_process->files[fd].close_on_exec = value & FD_CLOEXEC;
 	else if (command == F_SETFL)
 		file->flags = (file->flags & ~settable) | (value & settable);
-	else
+	else if ((command != F_SETOWN && command != F_SETSIG) || !file->ops->ioctl ||
+		 file->ops->ioctl(file, command, &value))
 		fail("fcntl %d is not simulated", command);
 	return 0;
 }

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Pipes. They are never full. */
 
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include "file.h"
 #include "process.h"
 
-/* @other is NULL once that is closed. Only the end for reading has @bytes. */
+/*
+ * @other is NULL once that is closed. Only the end for reading has @bytes.
+ * With O_ASYNC, the process group -@owner gets @signal when the other end is closed.
+ */
 struct pipe_end {
 	struct open_file file;
 	struct pipe_end *other;
 	char *bytes;
 	size_t size;
+	int owner, signal;
 };
 
 static ssize_t pipe_read(struct open_file *file, void *bytes, size_t size)
@@ -51,6 +56,17 @@ static ssize_t pipe_write(struct open_file *file, const void *bytes, size_t size
 	return size;
 }
 
+/* For fcntl(). */
+static long pipe_control(struct open_file *file, unsigned long command, void *value)
+{
+	struct pipe_end *end = (void *)file;
+
+	if (command != F_SETOWN && command != F_SETSIG)
+		return -ENOTTY;
+	*(command == F_SETOWN ? &end->owner : &end->signal) = *(int *)value;
+	return 0;
+}
+
 static void pipe_close(struct open_file *file)
 {
 	struct pipe_end *end = (void *)file;
@@ -58,6 +74,9 @@ static void pipe_close(struct open_file *file)
 	free(end->bytes);
 	if (!end->other)
 		return;
+	for (struct process *process = this_host->processes; process; process = process->next)
+		if (end->other->file.flags & O_ASYNC && process->group == -end->other->owner)
+			process_signal(process, end->other->signal);
 	end->other->other = NULL;
 	waiters_wake(&end->other->file.waiters);
 }
@@ -65,8 +84,8 @@ static void pipe_close(struct open_file *file)
 LIBC(int, pipe2, int *fds, int flags)
 {
 	static const struct file_ops ops[] = {
-		{ .read = pipe_read, .poll = pipe_poll, .close = pipe_close },
-		{ .write = pipe_write, .close = pipe_close },
+		{ .read = pipe_read, .poll = pipe_poll, .ioctl = pipe_control, .close = pipe_close },
+		{ .write = pipe_write, .ioctl = pipe_control, .close = pipe_close },
 	};
 	struct pipe_end *reader = file_new(&ops[0], sizeof(*reader));
 

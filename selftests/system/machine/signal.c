@@ -85,6 +85,23 @@ LIBC(int, sigaction, int signal, const struct sigaction *action, struct sigactio
 	return 0;
 }
 
+LIBC(int, sigtimedwait, const sigset_t *set, siginfo_t *info, const struct timespec *patience)
+{
+	const uint64_t mask = signal_bits(set), deadline = host_timeout(nanoseconds(patience));
+	int signal;
+
+	process_call();
+	while (!(this_process->pending & mask)) {
+		if (deadline_passed(deadline))
+			return libc_result(-EAGAIN);
+		task_watch(&this_process->changed);
+		process_block(deadline);
+	}
+	signal = __builtin_ctzll(this_process->pending & mask);
+	this_process->pending &= ~(1ULL << signal);
+	return signal;
+}
+
 struct signal_file {
 	struct open_file file;
 	struct process *process;

@@ -275,6 +275,20 @@ struct socket_file *stream_socket(int family, int type)
 	return &stream->socket;
 }
 
+LIBC(int, socketpair, int family, int type, int protocol, int *fds)
+{
+	const int kind = type & ~(SOCK_CLOEXEC | SOCK_NONBLOCK);
+	struct stream *ends[] = { (void *)stream_socket(family, kind), (void *)stream_socket(family, kind) };
+
+	for (int i = 0; i < 2; i++) {
+		ends[i]->peer = ends[!i];
+		ends[i]->state = OPEN;
+		ends[i]->socket.remote.any.sa_family = family;
+		fds[i] = file_install(&ends[i]->socket.file, type);
+	}
+	return 0;
+}
+
 static struct stream *stream_of(int fd)
 {
 	struct socket_file *socket = file_of(fd, &socket_file_ops);
