@@ -10,11 +10,10 @@
 #include <time.h>
 #include "queue.h"
 
-#define TIMERS		PAXOS_KEYS_DUE "/"
 #define TIME_DIGITS	15
 #define TIME_MAX	999999999999999ULL
 #define BATCH		64	/* timers in one transaction */
-#define BATCH_ITEMS	6	/* for each */
+#define BATCH_ITEMS	9	/* for each, in two nests */
 
 uint64_t queue_now(void)
 {
@@ -42,8 +41,7 @@ void job_delay(struct job *job, struct paxos_item items[2])
 	items[1] = paxos_put(THEN, job_timer(job, due), job_place(job), 0);
 }
 
-/* False: the key is a user's. */
-static bool timer_read(const struct paxos_pair *timer, uint64_t *due, struct paxos_bytes *id)
+bool timer_read(const struct paxos_pair *timer, uint64_t *due, struct paxos_bytes *id)
 {
 	const size_t head = strlen(TIMERS) + TIME_DIGITS + 1;
 	const char *key = timer->key.at;
@@ -55,7 +53,10 @@ static bool timer_read(const struct paxos_pair *timer, uint64_t *due, struct pax
 	return name_valid(*id);
 }
 
-/* The compare makes it safe for several to do this at once, and from a stale replica. */
+/*
+ * The compares make it safe for several to do this at once, and from a stale replica. A new timer
+ * may have the key of the one that was read.
+ */
 static void timer_fire(const struct paxos_pair *timer, const char *order, const char *delay,
 		       struct paxos_item items[BATCH_ITEMS])
 {
@@ -68,7 +69,11 @@ static void timer_fire(const struct paxos_pair *timer, const char *order, const 
 	items[2] = paxos_do(THEN, PAXOS_KV_OPERATION_DELETE, paxos_string(delay));
 	items[3] = paxos_put(THEN, paxos_string(order), timer->value, 0);
 	items[4] = (struct paxos_item){ .section = THEN, .what = PAXOS_KV_OPERATION_END };
-	items[5] = paxos_do(THEN, PAXOS_KV_OPERATION_DELETE, timer->key);
+	items[5] = items[0];
+	items[6] = items[1];
+	items[6].key = timer->key;
+	items[7] = paxos_do(THEN, PAXOS_KV_OPERATION_DELETE, timer->key);
+	items[8] = items[4];
 }
 
 static void take_timers(void *context, const struct paxos_result *result)
@@ -133,7 +138,7 @@ void job_advanced(void *context, const struct paxos_result *result)
 
 	if (!job_stepped(job, result))
 		return;
-	for (size_t i = 0; i < job->fired; i++)
+	for (size_t i = 0; i < 2 * job->fired; i += 2)
 		job->result.count += result->held[i / 8] >> i % 8 & 1;
 	job->result.more = !job->next_due;
 	job_finish(job, &job->result);

@@ -14,6 +14,12 @@ static uint32_t job_reach(const struct job *job)
 	return job->call.op == PAXOS_OP_POP ? 0 : job->flags & PAXOS_F_LOCAL;
 }
 
+/* An item that was pushed for next week must not hide how long the others have waited. */
+static bool is_ahead(const struct paxos_pair *delay)
+{
+	return place_read(delay, PUSHED) > queue_now() / 1000;
+}
+
 static int by_id(const void *a, const void *b)
 {
 	return strcmp(a, b);
@@ -55,6 +61,8 @@ static void take_place(struct job *job, const struct paxos_pair *place, const ch
 	job->result.count++;
 	job->result.claimed += !!claim;
 	job->result.delayed += job->part == DELAY;
+	if (job->part == DELAY && is_ahead(place))
+		position |= 1ULL << 63;
 	if (claim && (*claim)->position < position)
 		position = (*claim)->position;
 	if ((claim && pops) || (job->oldest && position >= job->oldest))
@@ -127,6 +135,42 @@ static void finish_named(struct job *job)
 	job_finish(job, &result);
 }
 
+static void take_if_older(struct job *job, const struct paxos_pair *place, struct paxos_bytes id)
+{
+	if (place_read(place, PUSHED) >= job->result.pushed)
+		return;
+	job->result.pushed = place_read(place, PUSHED);
+	job_name(job, id);
+}
+
+static void take_first_timer(void *context, const struct paxos_result *result)
+{
+	struct paxos_bytes id;
+	uint64_t due;
+
+	if (!job_stepped(context, result))
+		return;
+	if (result->n_pairs && timer_read(result->pairs, &due, &id))
+		take_if_older(context, result->pairs, id);
+	finish_named(context);
+}
+
+static void take_first_place(void *context, const struct paxos_result *result)
+{
+	char id[NAME_SIZE];
+
+	if (!job_stepped(context, result))
+		return;
+	if (result->n_pairs && queue_id(result->pairs, ORDER, id))
+		take_if_older(context, result->pairs, paxos_string(id));
+	job_step(context, (struct paxos_request){
+		.op = PAXOS_OP_GET,
+		.flags = PAXOS_F_PREFIX | PAXOS_F_LOCAL,
+		.key = paxos_string(TIMERS),
+		.limit = 1,
+	}, take_first_timer);
+}
+
 static void counted(void *context, const struct paxos_result *result)
 {
 	struct job *job = context;
@@ -147,7 +191,14 @@ static void counted(void *context, const struct paxos_result *result)
 		job->result.pushed = place_read(result->pairs, PUSHED);
 		job_name(job, paxos_string(id));
 	}
-	finish_named(job);
+	if (job->oldest && job->result.delayed && is_ahead(result->pairs))
+		job_step(job, (struct paxos_request){
+			.op = PAXOS_OP_GET,
+			.flags = PAXOS_F_PREFIX | PAXOS_F_OLDEST | PAXOS_F_LOCAL,
+			.key = paxos_string(queue_parts[ORDER]),
+		}, take_first_place);
+	else
+		finish_named(job);
 }
 
 void job_length(struct job *job)

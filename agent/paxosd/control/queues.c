@@ -5,10 +5,8 @@
  * Only one agent does, so that the other hosts' clocks do not matter.
  */
 
-#include <endian.h>
-#include <stdio.h>
+#include <string.h>
 #include <sys/param.h>
-#include <linux/paxos_keys.h>
 #include "base/clock.h"
 #include "control/queues.h"
 #include "runtime/process.h"
@@ -58,24 +56,6 @@ static uint64_t age_of(uint64_t pushed)
 	return pushed && now > pushed ? now - pushed : 0;
 }
 
-/* An item that was pushed for next week must not hide how long the others wait. */
-static uint64_t first_age(struct paxos_client *store)
-{
-	char prefix[sizeof(PAXOS_KEYS_QUEUE "/" PAXOS_KEYS_ORDER "/") + PAXOS_NAME_MAX];
-	const struct paxos_result *first;
-	uint64_t pushed = 0;
-
-	snprintf(prefix, sizeof(prefix), PAXOS_KEYS_QUEUE "%s/" PAXOS_KEYS_ORDER "/", tour.name);
-	first = paxos_call(store, &(struct paxos_request){
-		.op = PAXOS_OP_GET,
-		.flags = PAXOS_F_PREFIX | PAXOS_F_OLDEST | PAXOS_F_LOCAL,
-		.key = paxos_string(prefix),
-	});
-	if (first->n_pairs && first->pairs->value.length >= sizeof(pushed))
-		memcpy(&pushed, first->pairs->value.at, sizeof(pushed));
-	return age_of(le64toh(pushed));
-}
-
 static int queue_measure(struct paxos_client *store)
 {
 	const struct config *config = &process.config;
@@ -84,7 +64,6 @@ static int queue_measure(struct paxos_client *store)
 	});
 	struct queue_figures *sum;
 	unsigned int i = 0;
-	uint64_t age;
 
 	if (queue->error)
 		return queue->error;
@@ -96,8 +75,6 @@ static int queue_measure(struct paxos_client *store)
 	sum->delayed += queue->delayed;
 	sum->dead += queue->dead;
 	sum->age = MAX(sum->age, age_of(queue->pushed));
-	age = queue->delayed ? first_age(store) : 0;
-	sum->age = MAX(sum->age, age);
 	return 0;
 }
 

@@ -353,6 +353,44 @@ static void test_a_delay_ends_only_once(void **state)
 	works(POP(.number = 200));
 }
 
+/* The same, but the new delay ends in the same ms as the old one, so its timer has the same key. */
+static void test_a_slow_advance_leaves_a_new_timer_alone(void **state)
+{
+	struct outcome slow;
+
+	works(DELAYED("a", 1000));
+	inject(FAULT_HOLD, PAXOS_KV_CMD_TXN, 1);
+	submit(&slow, ADVANCE(2000));
+	run(0);
+	works(ADVANCE(2000));
+	works(RELEASE("a", pop("a=1"), .ttl = 1000));
+	release(0);
+	run(0);
+	assert_ended(&slow, 0);
+	assert_string_equal(show(works(POP(.number = 1200))), "a=1");
+}
+
+static void assert_oldest(const char *pair)
+{
+	for (int old = 0; old < 2; old++) {
+		inject(FAULT_REFUSE, PAXOS_KV_CMD_GET, old, -EINVAL, "Unknown attribute type");
+		assert_string_equal(show(works(LENGTH)), pair);
+	}
+}
+
+static void test_an_item_for_next_week_is_not_the_oldest(void **state)
+{
+	works(DELAYED("week", 7 * 86400000));
+	assert_oldest("week=");
+	works(PUSH("a", "1"));
+	assert_oldest("a=");
+	works(RELEASE("a", pop("a=1"), .ttl = 60000));
+	run(2000);
+	assert_oldest("a=");
+	works(PUSH("b", "1"));
+	assert_oldest("a=");
+}
+
 /* That is also how the programs of 1.6 and modules delay an item. */
 static void test_without_room_a_delay_takes_a_lease(void **state)
 {
@@ -496,6 +534,8 @@ int main(void)
 		TEST(test_delays_take_no_lease_and_end_on_time),
 		TEST(test_a_pop_costs_the_same_beside_many_delayed_items),
 		TEST(test_a_delay_ends_only_once),
+		TEST(test_a_slow_advance_leaves_a_new_timer_alone),
+		TEST(test_an_item_for_next_week_is_not_the_oldest),
 		TEST(test_without_room_a_delay_takes_a_lease),
 		TEST(test_a_timer_that_is_void_or_foreign_moves_nothing),
 		TEST(test_an_uncounted_delivery_and_a_reason),
