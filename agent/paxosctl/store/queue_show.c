@@ -166,9 +166,14 @@ int item_find(struct store *store, char id[PAXOS_NAME_MAX + 1], struct paxos_res
 	const struct arguments *arguments = store->arguments;
 	char *forms[] = { strdupa(arguments->operands[1]), arguments->operands[1] };
 	uint64_t revision = 0;
+	char *printed;
 	int result;
 
 	text_unescape(forms[0]);
+	printed = text_escaped(forms[0], strlen(forms[0]));
+	if (strcmp(printed, forms[1]))
+		forms[0] = forms[1];
+	free(printed);
 	for (size_t i = 0; i < 2; i++) {
 		if (!*forms[i] || strchr(forms[i], '/') || strlen(forms[i]) > PAXOS_NAME_MAX)
 			continue;

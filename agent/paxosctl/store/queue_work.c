@@ -278,13 +278,14 @@ static uint64_t item_age(struct worker *worker)
 /*
  * A host whose clock is ahead ends delays early. So a delay also makes up for what the earlier
  * ones lacked: the error then shortens all of an item's retries once, and not each of them.
+ * Without a limit, an item has no attempts to save.
  */
 static uint64_t delay_after(struct worker *worker, uint64_t attempt)
 {
 	const uint64_t doublings = MIN(attempt - 1, DOUBLINGS_MAX);
 	const uint64_t delay = (uint64_t)worker->delay << doublings;
 	const uint64_t earlier = delay * (MIN(attempt, PAXOS_ATTEMPTS_MAX) - doublings) - worker->delay;
-	const uint64_t age = item_age(worker);
+	const uint64_t age = worker->pop.limit ? item_age(worker) : UINT64_MAX;
 
 	return delay + (earlier > age ? earlier - age : 0);
 }

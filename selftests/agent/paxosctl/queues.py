@@ -106,6 +106,14 @@ def test_a_job_that_exceeds_its_time_limit_fails_whatever_its_status() -> None:
     assert reason.startswith("attempt 1 exceeded the time limit"), reason
 
 
+def test_without_a_limit_on_attempts_a_delay_makes_up_for_nothing() -> None:
+    host = Host()
+    host.push("a")
+    for _ in range(3):
+        host.run(f"queue release q {host.pop()}")
+    host.run("queue work -w 0 --attempts 0 --delay 100s q -- false", says="the next is in 800.0 s")
+
+
 def fill(host: Host) -> None:
     host.push("zyxw")
     host.run(f"queue release --dead q {host.pop()} --reason", "no \033[2J route")
@@ -144,6 +152,15 @@ def test_any_item_can_be_deleted_unless_it_is_claimed() -> None:
         host.run("queue delete q", name)
     host.run("queue delete q a", status=1, says="has no item")
     equal({line.split()[0][-2:] for line in host.run("kv get --prefix").splitlines()}, {"/x"})
+
+
+def test_an_id_is_unescaped_only_if_it_would_be_printed_that_way() -> None:
+    host = Host()
+    host.push("A")
+    host.run("queue push q odd --id", r"\x41")
+    host.run("queue delete q", r"A\x00z", status=1, says="has no item")
+    host.run("queue delete q", r"\x41")
+    equal(host.shown("id"), [("A",)])
 
 
 def test_items_and_dead_letters_are_purged_separately() -> None:
