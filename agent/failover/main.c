@@ -26,6 +26,8 @@ static const char usage[] =
 	"       paxos-failover --shared        start a paxos-failover@ for each shared definition\n"
 	"       paxos-failover --check-shared NAME [ID=HOST...]\n"
 	"                                      read such a definition from standard input\n"
+	"       paxos-failover --check-apart NAME OTHER TEXT\n"
+	"                                      compare it with the definition of OTHER\n"
 	"       paxos-failover --version\n";
 
 static struct netlink kernel;
@@ -164,6 +166,22 @@ static int check_shared(const char *name, char **hosts)
 			       name);
 }
 
+/* Hosts ignore a definition that they cannot parse, so that one has no parts. */
+static int check_apart(const char *name, const char *other, const char *text)
+{
+	struct settings *settings = &service.settings;
+	static struct settings rival;
+	const char *part;
+
+	if (settings_read_shared(settings, name, STDIN_FILENO, error, sizeof(error)))
+		return refuse();
+	if (shared_parse(&rival, other, paxos_string(text)))
+		return EXIT_SUCCESS;
+	part = settings_common_part(settings, &rival, settings_share_a_host(settings, &rival));
+	return part ? say_failed_with(EXIT_REFUSES, "%s: %s is also part of %s", name, part, other) :
+		      EXIT_SUCCESS;
+}
+
 static int print_parts(enum part_kind kind)
 {
 	const struct settings *settings = &service.settings;
@@ -186,6 +204,8 @@ int main(int argc, char **argv)
 		return run_shared();
 	if (argc >= 3 && !strcmp(argv[1], "--check-shared"))
 		return check_shared(argv[2], argv + 3);
+	if (argc == 5 && !strcmp(argv[1], "--check-apart"))
+		return check_apart(argv[2], argv[3], argv[4]);
 	if (argc != 2 + (units || volumes || stop || check) || *argv[argc - 1] == '-') {
 		fputs(usage, stderr);
 		return EXIT_FAILURE;

@@ -34,6 +34,7 @@ struct service service;
 static struct settings *const settings = &service.settings;
 static struct settings reloaded;	/* waits to be adopted, if it has a text */
 static uint64_t paused_until, started_at;
+static const char *rivalry;	/* another definition on this host has one of the parts */
 
 static const struct placement_host *this_host(void)
 {
@@ -108,7 +109,8 @@ static void adopt_settings(void)
 		reloaded.text = NULL;
 	}
 	session_set_times(settings->lease, settings_stop_time(settings));
-	session.presence.known = !settings->shared;
+	session.shared = settings->shared;
+	rivalry = shared_find_rival(settings, session.presence.service);
 	session.presence.report.digest = settings_digest(settings);
 	parts_define(settings, false);
 	/* paxosd-generator reads this while the original has a mistake. */
@@ -150,6 +152,10 @@ static enum verdict report_fitness(void)
 	if ((verdict == VERDICT_ELSEWHERE && (owner || !steady)) ||
 	    (verdict == VERDICT_HERE && !owner))
 		why = "";
+	if (rivalry)
+		rivalry = shared_find_rival(settings, session.presence.service);
+	if (rivalry)
+		why = rivalry;
 	if (session.inert.cause)
 		why = session.inert.why;
 	if (is_removed())
@@ -164,7 +170,7 @@ static enum verdict report_fitness(void)
 	session.presence.report.settled = session_now() - fit_since >= SETTLE_MS;
 	session_report(ROLE_STANDBY, why);
 	/* The store may still have an earlier report. */
-	return unmet && verdict <= VERDICT_HERE ? VERDICT_UNCHECKED : verdict;
+	return (unmet || rivalry) && verdict <= VERDICT_HERE ? VERDICT_UNCHECKED : verdict;
 }
 
 /* Returns once this host owns the service, or is terminated. */

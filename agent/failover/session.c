@@ -47,7 +47,8 @@ int session_open(const char *service, bool shared)
 {
 	sigset_t set;
 
-	session.presence = (struct presence){ .service = service, .known = !shared };
+	session.presence.service = service;
+	session.shared = shared;
 	sigemptyset(&set);
 	sigaddset(&set, SIGTERM);
 	sigaddset(&set, SIGINT);
@@ -175,6 +176,8 @@ static const char *session_exchange(void)
 	if (presence->self != state.self)
 		presence_end(presence, session.store);
 	presence->self = state.self;
+	/* failover add sets that key. A host must not bring it back after a removal. */
+	presence->known = !session.shared;
 	result = renew_leases();
 	if (result)
 		return result->text;
@@ -329,8 +332,8 @@ void session_claim(void)
 		paxos_if(PAXOS_KV_TARGET_MOD, paxos_string(last), PAXOS_KV_RELATION_EQUAL,
 			 view->last.mod),
 		paxos_if(PAXOS_KV_TARGET_VERSION, own_key(define, "define"),
-			 view->shared || !presence->known ? PAXOS_KV_RELATION_GREATER :
-							    PAXOS_KV_RELATION_EQUAL, 0),
+			 view->shared || session.shared ? PAXOS_KV_RELATION_GREATER :
+							  PAXOS_KV_RELATION_EQUAL, 0),
 		stop[0], stop[1],
 		paxos_put(PAXOS_KV_SECTION_THEN, paxos_string(owner), paxos_string(id),
 			  session.claim.lease),

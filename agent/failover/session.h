@@ -18,6 +18,7 @@
  * @claim: only its lease is used, for the key "owner". Its deadline is when units are killed
  * @view: the service's keys, as last read
  * @inert: read with them
+ * @shared: the definition in use comes from the store
  * @terminated, @reload: SIGTERM or SIGINT has come; SIGHUP has
  * @on_turn: called in every session_wait()
  */
@@ -28,7 +29,7 @@ struct session {
 	struct presence presence, claim;
 	struct placement view;
 	struct inert inert;
-	bool terminated, reload;
+	bool shared, terminated, reload;
 	void (*on_turn)(void);
 };
 

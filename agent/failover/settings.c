@@ -235,6 +235,27 @@ bool settings_name_host(const struct settings *settings, const char *name, uint8
 	return !*settings->hosts;
 }
 
+bool settings_share_a_host(const struct settings *a, const struct settings *b)
+{
+	char word[sizeof(a->hosts)];
+	int length;
+
+	for (const char *at = a->hosts; sscanf(at, "%1023s%n", word, &length) == 1; at += length)
+		if (settings_name_host(b, word, 0))
+			return true;
+	return !*a->hosts;
+}
+
+const char *settings_common_part(const struct settings *a, const struct settings *b, bool units)
+{
+	for (const struct part_spec *x = a->parts; x < a->parts + a->n_parts; x++)
+		for (const struct part_spec *y = b->parts; y < b->parts + b->n_parts; y++)
+			if (x->kind == y->kind && x->kind < (units ? PART_CHECK : PART_UNIT) &&
+			    !strcmp(x->name, y->name))
+				return x->name;
+	return NULL;
+}
+
 /* Volumes and addresses are exclusive anyway. Like the lease, this has a fifth to spare. */
 uint32_t settings_stop_time(const struct settings *settings)
 {

@@ -66,6 +66,10 @@ int settings_read_shared(struct settings *settings, const char *name, int fd, ch
 bool settings_is_program(const char *command);
 /* Is the service for the host @name, which is member @id? */
 bool settings_name_host(const struct settings *settings, const char *name, uint8_t id);
+/* Could a host have both? A name and an id are taken for different hosts. */
+bool settings_share_a_host(const struct settings *a, const struct settings *b);
+/* The name of a volume or address that is in both, or with @units also of a unit; or NULL. */
+const char *settings_common_part(const struct settings *a, const struct settings *b, bool units);
 /* How much longer than the lease a successor must wait for a silent owner; often 0. */
 uint32_t settings_stop_time(const struct settings *settings);
 /* Equal on hosts that list the same volumes, addresses and units. */

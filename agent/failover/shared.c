@@ -54,6 +54,41 @@ int shared_read(struct settings *settings, const char *path, bool lenient, char 
 			settings_read_shared(settings, copy, fd, error, size);
 }
 
+static const char *name_of_file(char name[PLACEMENT_NAME], const char *path)
+{
+	const char *file = basename(path);
+
+	snprintf(name, PLACEMENT_NAME, "%.*s", (int)(strrchr(file, '.') - file), file);
+	return name;
+}
+
+const char *shared_find_rival(const struct settings *settings, const char *name)
+{
+	static const char *const patterns[] = { SHARED_LOCAL "*.failover", SHARED_COPIES "*.failover" };
+	char other[PLACEMENT_NAME], path[PATH_MAX];
+	static char why[PLACEMENT_TEXT];
+	static struct settings rival;
+	const char *part = NULL;
+
+	for (size_t k = 0; k < 2 && !part; k++) {
+		glob_t files = { 0 };
+
+		glob(patterns[k], 0, NULL, &files);
+		for (size_t i = 0; i < files.gl_pathc && !part; i++) {
+			if (!strcmp(name_of_file(other, files.gl_pathv[i]), name) ||
+			    shared_read(&rival, file_of(path, SHARED_LOCAL, other), true, error, sizeof(error)))
+				continue;
+			part = settings_common_part(settings, &rival, true);
+			free(rival.text);
+		}
+		globfree(&files);
+	}
+	if (!part)
+		return NULL;
+	snprintf(why, sizeof(why), "%.128s is also part of %s", part, other);
+	return why;
+}
+
 /* @name: of the service that @verb is for, or NULL. */
 static bool systemctl(struct round *round, const char *verb, const char *name)
 {
@@ -70,7 +105,7 @@ static bool systemctl(struct round *round, const char *verb, const char *name)
 	return !status;
 }
 
-static int parse(struct settings *settings, const char *name, struct paxos_bytes text)
+int shared_parse(struct settings *settings, const char *name, struct paxos_bytes text)
 {
 	const int fd = memfd_create(name, MFD_CLOEXEC);
 
@@ -136,7 +171,7 @@ static void take_definition(struct round *round, const char *name, const struct 
 	char host[HOST_NAME_MAX + 1] = "";
 
 	gethostname(host, sizeof(host));
-	if (pair->value.length > PLACEMENT_DEFINITION || parse(&settings, name, pair->value)) {
+	if (pair->value.length > PLACEMENT_DEFINITION || shared_parse(&settings, name, pair->value)) {
 		if (pair->mod > round->seen)
 			say_error("the definition of %s is ignored: %s", name,
 				  pair->value.length > PLACEMENT_DEFINITION ? "it is too long" : error);
@@ -149,21 +184,12 @@ static void take_definition(struct round *round, const char *name, const struct 
 	free(settings.text);
 }
 
-/* Is @pair a definition? Then this is the @name of its service. */
-static bool is_definition(const struct paxos_pair *pair, char name[PLACEMENT_NAME])
-{
-	int length = 0;
-
-	return sscanf(pair->key.at, PLACEMENT_KEYS "%64[^/]/define/0%n", name, &length) == 1 &&
-	       (size_t)length == pair->key.length && placement_name_fits(name);
-}
-
 static bool is_defined(const struct round *round, const char *name)
 {
 	char other[PLACEMENT_NAME];
 
 	for (size_t i = 0; i < round->list->n_pairs; i++)
-		if (is_definition(&round->list->pairs[i], other) && !strcmp(name, other))
+		if (placement_is_definition(&round->list->pairs[i], other) && !strcmp(name, other))
 			return true;
 	return false;
 }
@@ -178,15 +204,11 @@ static void compare(struct round *round)
 	/* At boot, the generator may have run before their filesystem was mounted. */
 	if (round->all && copies.gl_pathc && !systemctl(round, "daemon-reload", NULL))
 		goto out;
-	for (size_t i = 0; i < copies.gl_pathc; i++) {
-		const char *file = basename(copies.gl_pathv[i]);
-
-		snprintf(name, sizeof(name), "%.*s", (int)(strrchr(file, '.') - file), file);
-		if (!is_defined(round, name))
+	for (size_t i = 0; i < copies.gl_pathc; i++)
+		if (!is_defined(round, name_of_file(name, copies.gl_pathv[i])))
 			uninstall(round, name);
-	}
 	for (size_t i = 0; i < round->list->n_pairs; i++)
-		if (is_definition(&round->list->pairs[i], name))
+		if (placement_is_definition(&round->list->pairs[i], name))
 			take_definition(round, name, &round->list->pairs[i]);
 out:
 	globfree(&copies);

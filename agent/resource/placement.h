@@ -112,6 +112,8 @@ bool placement_name_fits(const char *name);
 /* With a NULL @field, this is the prefix of all keys of @name. */
 struct paxos_bytes placement_key(char key[PLACEMENT_KEY], const char *name,
 				 const char *field, uint8_t host);
+/* Is @pair a definition? Then this is the @name of its service. */
+bool placement_is_definition(const struct paxos_pair *pair, char name[PLACEMENT_NAME]);
 void placement_write_report(char text[PLACEMENT_LINE], const struct host_report *report);
 
 /* The request for the keys of @name, or of all services if that is NULL. */

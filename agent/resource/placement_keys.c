@@ -135,6 +135,14 @@ static int split_key(const struct paxos_pair *pair, char name[PLACEMENT_NAME], c
 	return parse_id(id);
 }
 
+bool placement_is_definition(const struct paxos_pair *pair, char name[PLACEMENT_NAME])
+{
+	int length = 0;
+
+	return sscanf(pair->key.at, PLACEMENT_KEYS "%64[^/]/define/0%n", name, &length) == 1 &&
+	       (size_t)length == pair->key.length && placement_name_fits(name);
+}
+
 static uint64_t take_drained(const struct paxos_result *list, size_t *at)
 {
 	char name[PLACEMENT_NAME], field[16];

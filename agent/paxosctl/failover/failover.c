@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The commands that steer services. They only change keys; paxos-failover acts on them. */
+#include <poll.h>
 #include <stdlib.h>
 #include "failover.h"
 #include "hosts.h"
@@ -7,6 +8,8 @@
 #include "paxosctl/cli/view.h"
 
 #define NAME_MS	5000	/* for a host to report its name */
+#define TRIAL_MS 5000	/* after a move. An owner looks at its units every 2 s */
+#define LOOK_MS	200
 #define OPTION_QUORUM { "timeout", 't', "TIME", "how long to wait for a quorum (default: 5s)" }
 
 const struct option_spec failover_options[] = {
@@ -90,20 +93,40 @@ static bool has_failed(const struct placement *before, char why[PLACEMENT_LINE])
 	return false;
 }
 
-/* Follow a service that leaves the owner that it had @before. If it fails, send it back. */
-static int await_move(struct store *store, const struct placement *before, bool drained)
+/* Follow a service that leaves the owner that it had @before, until it fails or has lasted. */
+static int await_trial(struct store *store, const struct placement *before)
+{
+	int result = service_follow(store, before->name, service_failures(before));
+	const uint64_t end = now_ms() + TRIAL_MS;
+	char why[PLACEMENT_LINE];
+
+	while (!result && service.owner != before->owner && !has_failed(before, why) && now_ms() < end) {
+		poll(NULL, 0, LOOK_MS);
+		result = service_read(store, before->name, "");
+	}
+	return result;
+}
+
+/* If it fails, send it back. That first undoes a drain, so *@drained is no longer certain. */
+static int await_move(struct store *store, const struct placement *before, bool *drained)
 {
 	const char *name = before->name;
 	char why[PLACEMENT_LINE];
-	int result = service_follow(store, name, service_failures(before));
+	int result = await_trial(store, before);
 
 	if (!has_failed(before, why))
 		return result ?: service_settle(store, name);
 	tell("%s\n", why);
-	result = (drained ? set_field(store, PLACEMENT_ALL, "drain", before->owner, 0) : EXIT_FINE) ?:
-		 set_field(store, name, "move", 0, before->owner) ?: service_await_start(store, name);
-	return result ?: wrong(store->arguments, "%s. It is %s on host %u", why,
-			       service.owner == before->owner ? "back" : "now", service.owner);
+	if (drained) {
+		*drained = false;
+		result = set_field(store, PLACEMENT_ALL, "drain", before->owner, 0);
+		if (result)
+			return result;
+		wrong(store->arguments, "host %u is not drained", before->owner);
+	}
+	return set_field(store, name, "move", 0, before->owner) ?: service_await_start(store, name) ?:
+	       wrong(store->arguments, "%s. It is %s on host %u", why,
+		     service.owner == before->owner ? "back" : "now", service.owner);
 }
 
 int run_failover_move(struct store *store)
@@ -132,7 +155,7 @@ int run_failover_move(struct store *store)
 				     name, service.prefer);
 		result = set_field(store, name, "move", 0, to);
 	}
-	result = result ?: await_move(store, &before, false);
+	result = result ?: await_move(store, &before, NULL);
 	if (result || service.owner == to)
 		return result;
 	return wrong(arguments, "%s did not stay on host %u: %s", name, to,
@@ -162,17 +185,20 @@ static int await_departures(struct store *store, const struct paxos_result *list
 {
 	static struct placement before;
 	int worst = EXIT_FINE, result;
+	bool drained = true;
 
-	for (size_t at = 0; placement_next(&before, list, &at);) {
+	for (size_t at = 0; drained && placement_next(&before, list, &at);) {
 		if (before.owner != id)
 			continue;
-		result = await_report(store, before.name, 0) ?: await_move(store, &before, true);
+		result = await_report(store, before.name, 0) ?: await_move(store, &before, &drained);
+		if (!result && !placement_is_drained(&service, id))
+			return wrong(store->arguments, "host %u is not drained: another command has undone that", id);
 		if (!result && service.owner == id)
 			result = service_complain(store);
 		worst = result > worst ? result : worst;
-		if (result && *service.name && !placement_is_drained(&service, id))
-			return wrong(store->arguments, "host %u is not drained", id);
 	}
+	if (drained)
+		tell("host %u takes no services until paxosctl failover drain --off %u\n", id, id);
 	return worst;
 }
 
@@ -203,8 +229,6 @@ int run_failover_drain(struct store *store)
 		abort();
 	result = await_departures(store, list, id);
 	free(list);
-	if (!result || placement_is_drained(&service, id))
-		tell("host %u takes no services until paxosctl failover drain --off %u\n", id, id);
 	return result;
 }
 

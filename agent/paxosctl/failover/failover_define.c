@@ -45,22 +45,12 @@ static int definition_read(struct store *store, const char *name)
 }
 
 /* The program that will read it says what is wrong. */
-static int definition_check(const struct arguments *arguments, const char *name, const char *text)
+static int run_checker(const struct arguments *arguments, const char *const *words, const char *text)
 {
-	const char *words[PAXOS_NL_MEMBERS_MAX + 4] = { "paxos-failover", "--check-shared", name };
-	static char hosts[PAXOS_NL_MEMBERS_MAX + 1][PLACEMENT_KEY];
+	const int fd = memfd_create("definition", MFD_CLOEXEC);
 	const ssize_t length = strlen(text);
-	int fd, status = -1, error, n = 3;
+	int status = -1, error;
 
-	if (length > PLACEMENT_DEFINITION)
-		return wrong(arguments, "a definition may have %d bytes, and this one has %zd: remove some comments",
-			     PLACEMENT_DEFINITION, length);
-	for_each_host(id) {
-		snprintf(hosts[id], sizeof(hosts[id]), "%u=%s", id, service.hosts[id].report.name);
-		if (service.hosts[id].report.role)
-			words[n++] = hosts[id];
-	}
-	fd = memfd_create(name, MFD_CLOEXEC);
 	if (fd >= 0 && pwrite(fd, text, length, 0) == length)
 		status = child_wait(child_spawn(&(struct child_setup){ .flags = CHILD_SBIN, .fds = { fd, 1, 2 } },
 						words));
@@ -70,6 +60,39 @@ static int definition_check(const struct arguments *arguments, const char *name,
 	if (status < 0)
 		return wrong(arguments, "cannot run paxos-failover: %s", strerror(error));
 	return status ? wrong(arguments, "nothing was changed") : EXIT_FINE;
+}
+
+static int definition_check(const struct arguments *arguments, const char *name, const char *text)
+{
+	const char *words[PAXOS_NL_MEMBERS_MAX + 4] = { "paxos-failover", "--check-shared", name };
+	static char hosts[PAXOS_NL_MEMBERS_MAX + 1][PLACEMENT_KEY];
+	int n = 3;
+
+	if (strlen(text) > PLACEMENT_DEFINITION)
+		return wrong(arguments, "a definition may have %d bytes, and this one has %zu: remove some comments",
+			     PLACEMENT_DEFINITION, strlen(text));
+	for_each_host(id) {
+		snprintf(hosts[id], sizeof(hosts[id]), "%u=%s", id, service.hosts[id].report.name);
+		if (service.hosts[id].report.role)
+			words[n++] = hosts[id];
+	}
+	return run_checker(arguments, words, text);
+}
+
+/* The hosts find what this misses: local files, and a definition that is added meanwhile. */
+static int definition_compare(struct store *store, const char *name, const char *text)
+{
+	const struct paxos_result *list = placement_list(store->client, NULL, 0);
+	int result = store_complain(store, list->error, list->text);
+	char other[PLACEMENT_NAME];
+
+	for (const struct paxos_pair *pair = list->pairs; !result && pair < list->pairs + list->n_pairs; pair++)
+		if (placement_is_definition(pair, other) && strcmp(other, name) &&
+		    pair->value.length <= PLACEMENT_DEFINITION)
+			result = run_checker(store->arguments, (const char *[]){
+				"paxos-failover", "--check-apart", name, other, pair->value.at, NULL,
+			}, text);
+	return result;
 }
 
 static int definition_put(struct store *store, const char *name, const char *text)
@@ -90,7 +113,8 @@ int run_failover_add(struct store *store)
 	const char *name = arguments->operands[0];
 	char *text = NULL;
 	const int result = definition_given(arguments, &text) ?: definition_read(store, name) ?:
-			   definition_check(arguments, name, text) ?: definition_put(store, name, text);
+			   definition_check(arguments, name, text) ?: definition_compare(store, name, text) ?:
+			   definition_put(store, name, text);
 
 	free(text);
 	if (result)

@@ -301,9 +301,15 @@ SCENARIO(a_takeover_waits_for_no_probe)
 	check_fine();
 	for (unsigned int move = 1; move <= 30; move++) {
 		const uint64_t since = world_now;
+		struct process *command;
+		char line[40];
 
-		ON(3, "paxosctl failover move web %u", 1 + move % 3);
+		snprintf(line, sizeof(line), "paxosctl failover move web %u", 1 + move % 3);
+		command = command_start(NODE(3), line);
+		UNTIL(strstr(command->out.text, "is running on host"));
 		CHECK(answers(1 + move % 3) && world_now - since < 600 * MILLISECOND);
+		/* It would go on watching, and the next move must come soon. */
+		process_signal(command, SIGKILL);
 		task_sleep(200 * MILLISECOND + draw(2 * SECOND));
 	}
 	for (unsigned int host = 1; host <= 3; host++)

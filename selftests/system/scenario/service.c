@@ -143,6 +143,75 @@ SCENARIO(a_move_or_a_drain_that_fails_goes_back)
 	CHECK(listed(1, "running+( )0+( )-"));
 }
 
+SCENARIO(a_move_goes_back_if_a_unit_dies_soon_after_its_start)
+{
+	struct process *move;
+
+	define();
+	start();
+	move = move_start();
+	UNTIL(RUNS(2));
+	task_sleep(2 * SECOND);
+	app->troubled[2] = world_now;
+	process_signal(unit_main(NODE(2), app->apps[1].name), SIGKILL);
+	CHECK(process_wait(move, PATIENCE) && ends_with(move, 1, "It is back on host 1"));
+}
+
+/* The command is cut off while it undoes the drain, so it cannot know. */
+SCENARIO(a_drain_that_loses_the_quorum_does_not_guess_the_outcome)
+{
+	struct process *drain;
+	struct node *node;
+
+	define();
+	start();
+	lead(1);
+	AIL(2, START_FAILS);
+	for_each_member(node) {
+		node->host->disk->latency = SECOND / 5;
+		node->host->disk->steady = true;
+	}
+	drain = command_start(NODE(3), "paxosctl failover drain 1");
+	UNTIL(strstr(drain->out.text, "failed on host 2"));
+	task_sleep(SECOND / 20);
+	cut(1, 3, TRAFFIC_ALL);
+	cut(2, 3, TRAFFIC_ALL);
+	CHECK(process_wait(drain, PATIENCE) && drain->status);
+	CHECK(!look(NODE(1), "paxosctl kv get --prefix dlm/failover/*/")->out.length);
+	CHECK(!strstr(drain->out.text, "takes no services") && !strstr(drain->err.text, "not drained"));
+}
+
+SCENARIO(a_host_that_may_reset_itself_waits_half_an_hour_at_most)
+{
+	define();
+	app->lines = "OnStopFailure = reset\n";
+	start();
+	ON(3, "paxosctl kv put --reserved dlm/failover/app/failed/1 8");
+	task_sleep(SECOND);
+	app->troubled[1] = world_now;
+	process_signal(unit_main(NODE(1), app->apps[1].name), SIGKILL);
+	UNTIL(listed(1, "unfit+( )9"));
+	CHECK(logged(1, "failure 9 on this host*again in 1800 s"));
+	task_sleep(70 * SECOND);
+	CHECK(listed(1, "unfit"));
+}
+
+/* After a boot, either may be the first to start. */
+SCENARIO(a_host_takes_no_service_whose_unit_is_also_in_another)
+{
+	define();
+	start();
+	unit_stop(NODE(2), app->daemon_name);
+	tree_write(&hosts[2], "/etc/paxos/other.failover", "Unit = app-2\n");
+	command_start(NODE(2), "paxos-failover /etc/paxos/other.failover");
+	task_sleep(5 * SECOND);
+	CHECK(!apps_count(app, NODE(2)) && RUNS(1));
+	CHECK(warns("other is not running*app-2.service is also part of app"));
+	FAILOVER("stop other");
+	tree_remove(&hosts[2], app->path);
+	UNTIL(!strstr(look(NODE(3), "paxosctl failover list other")->out.text, "also part"));
+}
+
 SCENARIO(a_killed_daemon_is_taken_over_without_its_lease_running_out)
 {
 	uint64_t killed;

@@ -57,6 +57,18 @@ SCENARIO(a_definition_waits_for_hosts_and_may_name_them)
 	UNTIL(RUNS(1) && !DAEMON(2) && !DAEMON(3));
 }
 
+SCENARIO(two_definitions_share_no_address_and_no_unit_of_one_host)
+{
+	opt_in(0);
+	REFUSED(1, "on its hosts", 3, ADD "Unit=app-1 Address=10.77.200.1/16 Hosts=host1,2");
+	REFUSED(1, "app-1.service is also part of app", 3, "paxosctl failover add b Unit=app-1.service");
+	REFUSED(1, "app-1.service is also part of app", 3, "paxosctl failover add b Unit=app-1 Hosts=2,3");
+	REFUSED(1, "10.77.200.1 is also part of app", 3, "paxosctl failover add b Address=10.77.200.1/24 Hosts=3");
+	REFUSED(1, "no service is called", 3, "paxosctl failover show b");
+	REFUSED(1, "on its hosts", 3, "paxosctl failover add b Unit=app-1 Hosts=host3");
+	REFUSED(1, "also part of b", 3, ADD "Unit=app-1");
+}
+
 SCENARIO(the_store_cannot_give_a_host_a_command)
 {
 	start_shared();
