@@ -2,6 +2,7 @@
 /* A process's table of descriptors, and its standard three. */
 
 #include <fcntl.h>
+#include <malloc.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -259,7 +260,9 @@ static ssize_t standard_write(struct open_file *file, const void *bytes, size_t 
 	struct process *process = ((struct standard_file *)file)->process;
 	char *end;
 
-	output->text = realloc(output->text, output->length + size + 1);
+	/* Here realloc() always copies. */
+	if (malloc_usable_size(output->text) <= output->length + size)
+		output->text = realloc(output->text, 2 * output->length + size + 1);
 	memcpy(output->text + output->length, bytes, size);
 	output->length += size;
 	output->text[output->length] = '\0';
