@@ -312,6 +312,8 @@ SCENARIO(a_takeover_waits_for_no_probe)
 		process_signal(command, SIGKILL);
 		task_sleep(200 * MILLISECOND + draw(2 * SECOND));
 	}
+	ON(3, "paxosctl failover move web 2");
+	CHECK(answers(2));
 	for (unsigned int host = 1; host <= 3; host++)
 		CHECK(!logged(host, "another machine"));
 }
