@@ -289,6 +289,15 @@ groups:
           summary: Traffic between members may be unencrypted
           description: paxosctl status names the member and the remedy.
 
+      - alert: PaxosRevisionAhead
+        expr: paxos_warning{kind="revision_ahead"} == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A restore could repeat fencing tokens
+          description: The store's revision is ahead of the clock. Restore only with --after.
+
       - alert: PaxosSecondHost
         expr: paxos_warning{kind="second_host"} == 1
         for: 1m

@@ -30,7 +30,7 @@ const char *warnings_critical(const struct warnings *warnings)
 
 bool warning_is_note(const struct control_warning *warning)
 {
-	return !strcmp(warning->kind, "copy");
+	return !strcmp(warning->kind, "copy") || !strcmp(warning->kind, "revision_ahead");
 }
 
 static const char *find_kind(const char *kind, const struct control_warning *warning, unsigned int n)

@@ -28,7 +28,7 @@ struct warnings {
 void warnings_get(uint32_t group, unsigned int ms, struct warnings *warnings);
 /* The text of the most serious critical warning, or NULL. */
 const char *warnings_critical(const struct warnings *warnings);
-/* A copy for testing is meant to stay inert. */
+/* Nothing can be mended: a copy is meant to stay inert, and a revision cannot go back. */
 bool warning_is_note(const struct control_warning *warning);
 /* The text with which any member warns of two hosts with one id, or NULL. */
 const char *warnings_second_host(const struct warnings *warnings);

@@ -182,6 +182,10 @@ static const struct kind {
 		.name = "plain_traffic",
 		.over = "the warning about plain traffic no longer applies",
 	},
+	[WARNING_REVISION_AHEAD] = {
+		.name = "revision_ahead",
+		.over = "the store's revision is no longer ahead of the clock",
+	},
 };
 
 /* The heart thread takes this lock: hold it only to copy. */

@@ -234,6 +234,8 @@ tests:
         values: 0x9 1x9
       - series: paxos_warning{kind="voter_state"}
         values: 0x9 1x9
+      - series: paxos_warning{kind="revision_ahead"}
+        values: 0x9 1x9
       - series: paxos_warning{kind="second_host"}
         values: 0x9 1x9
       - series: paxos_warning{kind="successor"}
@@ -263,6 +265,7 @@ tests:
           - {labels: '{alertname="PaxosEncryptionMismatch",kind="encryption"}', value: 1}
           - {labels: '{alertname="PaxosReloadFailed",kind="reload"}', value: 1}
           - {labels: '{alertname="PaxosVoterLacksState",kind="voter_state"}', value: 1}
+          - {labels: '{alertname="PaxosRevisionAhead",kind="revision_ahead"}', value: 1}
           - {labels: '{alertname="PaxosSecondHost",kind="second_host"}', value: 1}
           - {labels: '{alertname="PaxosTwoHistories",kind="successor"}', value: 1}
           - {labels: '{alertname="PaxosTwoHistories",kind="former_cluster"}', value: 1}

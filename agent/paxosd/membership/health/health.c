@@ -140,7 +140,7 @@ static void gather_warning(struct vitals *own)
 	/* Every host finds these by itself. */
 	uint64_t shared = 1ULL << WARNING_SERVICE_DOWN | 1ULL << WARNING_NO_STANDBY |
 			  1ULL << WARNING_INERT | 1ULL << WARNING_COPY |
-			  1ULL << WARNING_PLAIN_TRAFFIC;
+			  1ULL << WARNING_PLAIN_TRAFFIC | 1ULL << WARNING_REVISION_AHEAD;
 
 	for (enum fault fault = 0; fault < FAULTS; fault++)
 		shared |= 1ULL << warnings[fault];
