@@ -4,18 +4,14 @@ MANUAL := $(wildcard agent/docs/*.md agent/docs/*.svg) $(call agent,*.conf)
 MANUAL_DIR = $(DESTDIR)$(PREFIX)/share/doc/paxos
 MANUAL_OVERVIEW = $(DESTDIR)$(PREFIX)/share/man/man7/paxos.7
 
-# Messages and alert rules of released builds name OPERATING.md and METRICS.md.
 install-manual:
 	install -D -m 644 agent/docs/paxos.7 $(MANUAL_OVERVIEW)
 	install -d $(MANUAL_DIR)
 	install -m 644 $(MANUAL) $(MANUAL_DIR)
 	install -m 644 agent/gateway/consul/dns/resolved.conf $(MANUAL_DIR)/consul-resolved.conf
-	ln -sf operate.md $(MANUAL_DIR)/OPERATING.md
-	ln -sf metrics.md $(MANUAL_DIR)/METRICS.md
 
 uninstall-manual:
-	rm -f $(addprefix $(MANUAL_DIR)/,$(notdir $(MANUAL)) consul-resolved.conf \
-		OPERATING.md METRICS.md) $(MANUAL_OVERVIEW)
+	rm -f $(addprefix $(MANUAL_DIR)/,$(notdir $(MANUAL)) consul-resolved.conf) $(MANUAL_OVERVIEW)
 
 # For authors of kernel modules.
 REFERENCE_DIR = $(DESTDIR)$(PREFIX)/share/doc/paxos-dev
