@@ -259,7 +259,7 @@ static void test_a_mark_outlives_the_power(void **state)
 	}
 }
 
-/* The limit that README.md and paxosd.8 tell of: two faults at once. */
+/* The limit that "Copied hosts" in limits.md tells of: two faults at once. */
 static void test_without_a_mark_a_rotten_tail_looks_torn(void **state)
 {
 	struct fixture *fixture = fixture_of(state);

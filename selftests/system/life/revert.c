@@ -62,7 +62,7 @@ static void node_announce_fork(struct step *step, struct node *node)
 }
 
 /*
- * "Members that know of the lost records may be unreachable", says OLDER COPIES. So amid other
+ * Members that know of the lost records may be unreachable ("Copied hosts" in limits.md). So amid other
  * faults, a copy runs only when all members have applied what its predecessor has voted for.
  */
 static void node_retreat(struct step *step, struct node *node)

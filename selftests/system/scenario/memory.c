@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Snapshots with memory: see that section of paxosd(8). */
+/* Snapshots with memory: see OLDER COPIES in paxosd(8). */
 
 #include <stdlib.h>
 #include "scenario.h"
