@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # What the agent knows of entries is the store's.
 PAXOSD_SOURCES := $(wildcard agent/paxosd/*.c agent/paxosd/*/*.c agent/paxosd/*/*/*.c) \
-	kmod/kv/core/entry $(SNAPSHOT) $(RESOURCE)
+	kmod/kv/core/entry kmod/kv/core/writer $(SNAPSHOT) $(RESOURCE)
 PAXOSD_LIBS := -lmnl -lsodium -lisal -lsystemd -lm -lpthread -lrt
 PAXOSD_CFLAGS := -Iagent/paxosd
 
