@@ -208,6 +208,13 @@ void paxos_step_down(struct paxos_core *core);
 enum paxos_drop paxos_reject(struct paxos_core *core,
 			     const struct paxos_message *message);
 
+/* admit.c */
+bool paxos_flows_admit(struct paxos_core *core);
+bool paxos_window_admits(struct paxos_core *core, bool vital, bool alone);
+bool paxos_forwarded_next(struct paxos_core *core, u8 id);
+enum paxos_drop paxos_forward_receive(struct paxos_core *core,
+				      const struct paxos_message *message);
+
 /* backlog.c */
 u32 paxos_backlog_share(const struct paxos_core *core);
 bool paxos_backlog_add(struct paxos_core *core, struct paxos_value *value, bool vital);
@@ -308,8 +315,6 @@ void paxos_forward_accepted(struct paxos_core *core, u64 slot,
 			    const struct paxos_origin *origin);
 void paxos_forward_tick(struct paxos_core *core);
 void paxos_forward_end(struct paxos_core *core);
-enum paxos_drop paxos_forward_receive(struct paxos_core *core,
-				      const struct paxos_message *message);
 enum paxos_drop paxos_forward_done(struct paxos_core *core,
 				   const struct paxos_message *message);
 
