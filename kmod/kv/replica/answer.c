@@ -32,6 +32,68 @@ static struct nlmsghdr *answer_header(const struct kv_answer *answer)
 	return (struct nlmsghdr *)(answer->skb->data + answer->start);
 }
 
+/*
+ * Make room for a pair of @need bytes. Few transactions find much, so an answer
+ * begins small. This may replace its skb with a draft, which never has to grow.
+ */
+bool kv_answer_grow(struct kv_answer *answer, size_t need)
+{
+	const gfp_t gfp = GFP_NOIO | __GFP_ACCOUNT | __GFP_NOWARN;
+	struct sk_buff *skb = answer->skb, *draft;
+
+	if (skb->len - answer->start + need + KV_ANSWER > KV_ANSWER_MAX)
+		return false;
+	need += (1 + answer->rest) * KV_ANSWER;
+	if (skb_tailroom(skb) >= need)
+		return true;
+	if (skb->len + need > PAXOS_DRAFT_MAX)
+		return false;
+	need = max_t(size_t, need, skb->len);
+	if (!pskb_expand_head(skb, 0, need, skb_end_offset(skb) + need > PAXOS_LINEAR_MAX ?
+					    gfp & ~__GFP_DIRECT_RECLAIM : gfp))
+		return true;
+	BUILD_BUG_ON(KV_ANSWER_LONG + 2 * KV_ANSWER > PAXOS_DRAFT_MAX);
+	BUILD_BUG_ON(KV_ANSWER_SHARED + KV_ANSWER_MAX > PAXOS_DRAFT_MAX);
+	BUILD_BUG_ON(PAXOS_KV_TXNS_MAX * KV_ANSWER > KV_ANSWER_SHARED);
+	/* so that a new answer is no draft */
+	BUILD_BUG_ON(KV_ANSWER_SHARED > PAXOS_LINEAR_MAX);
+	draft = paxos_draft_new(PAXOS_DRAFT_MAX, gfp);
+	if (!draft)
+		return false;
+	skb_put_data(draft, skb->data, skb->len);
+	consume_skb(skb);
+	answer->skb = draft;
+	return true;
+}
+
+/* Complete the current message. KV_ANSWER is enough room for that. */
+void kv_answer_put(struct kv_answer *answer, u8 outcome, u64 revision,
+		   const struct kv_result *result)
+{
+	struct sk_buff *skb = answer->skb;
+	int err = nla_put_u8(skb, PAXOS_KV_A_OUTCOME, outcome);
+
+	if (!err && result)
+		err = nla_put_u8(skb, PAXOS_KV_A_STATUS, result->status) ?:
+		      nla_put_u64_64bit(skb, PAXOS_KV_A_REVISION, revision,
+					PAXOS_KV_A_PAD) ?:
+		      nla_put_u8(skb, PAXOS_KV_A_SUCCEEDED,
+				 result->succeeded) ?:
+		      nla_put_u64_64bit(skb, PAXOS_KV_A_DELETED,
+					result->deleted, PAXOS_KV_A_PAD) ?:
+		      nla_put_u64_64bit(skb, PAXOS_KV_A_LEASE, result->lease,
+					PAXOS_KV_A_PAD);
+	if (!err && result && result->nests)
+		err = nla_put(skb, PAXOS_KV_A_HELD, sizeof(result->held),
+			      result->held);
+	if (!err && result && result->failed)
+		err = nla_put_u32(skb, PAXOS_KV_A_FAILED, result->failed - 1);
+	if (!err && answer->more)
+		err = nla_put_u8(skb, PAXOS_KV_A_MORE, 1);
+	answer->more = false;
+	WARN_ON_ONCE(err);
+}
+
 /* Go on with the message for the next transaction of a batch. There is room for it. */
 void kv_answer_next(struct kv_answer *answer)
 {

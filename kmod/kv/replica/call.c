@@ -4,7 +4,6 @@
 #include <linux/slab.h>
 #include <linux/timex.h>
 #include <linux/wait_bit.h>
-#include "base/draft.h"
 #include "core/fold.h"
 #include "kv/replica/replica.h"
 
@@ -59,34 +58,6 @@ static void answer_user(struct paxos_kv *user, struct paxos_kv_request *request,
 	user_done(user);
 }
 
-/* Complete the current message. KV_ANSWER is enough room for that. */
-static void answer_put(struct kv_answer *answer, u8 outcome, u64 revision,
-		       const struct kv_result *result)
-{
-	struct sk_buff *skb = answer->skb;
-	int err = nla_put_u8(skb, PAXOS_KV_A_OUTCOME, outcome);
-
-	if (!err && result)
-		err = nla_put_u8(skb, PAXOS_KV_A_STATUS, result->status) ?:
-		      nla_put_u64_64bit(skb, PAXOS_KV_A_REVISION, revision,
-					PAXOS_KV_A_PAD) ?:
-		      nla_put_u8(skb, PAXOS_KV_A_SUCCEEDED,
-				 result->succeeded) ?:
-		      nla_put_u64_64bit(skb, PAXOS_KV_A_DELETED,
-					result->deleted, PAXOS_KV_A_PAD) ?:
-		      nla_put_u64_64bit(skb, PAXOS_KV_A_LEASE, result->lease,
-					PAXOS_KV_A_PAD);
-	if (!err && result && result->nests)
-		err = nla_put(skb, PAXOS_KV_A_HELD, sizeof(result->held),
-			      result->held);
-	if (!err && result && result->failed)
-		err = nla_put_u32(skb, PAXOS_KV_A_FAILED, result->failed - 1);
-	if (!err && answer->more)
-		err = nla_put_u8(skb, PAXOS_KV_A_MORE, 1);
-	answer->more = false;
-	WARN_ON_ONCE(err);
-}
-
 /* @result: of the entry, which made @revision; or NULL: all that is left of a batch has @outcome */
 void kv_call_answer(struct kv_call *call, u8 outcome, u64 revision,
 		    const struct kv_result *result)
@@ -101,10 +72,10 @@ void kv_call_answer(struct kv_call *call, u8 outcome, u64 revision,
 		answer->pass->unknown = outcome == PAXOS_RESULT_UNKNOWN;
 	if (kv_socket_closed(answer->pass->socket))
 		return;
-	answer_put(answer, outcome, revision, result);
+	kv_answer_put(answer, outcome, revision, result);
 	while (answer->rest) {
 		kv_answer_next(answer);
-		answer_put(answer, outcome, 0, NULL);
+		kv_answer_put(answer, outcome, 0, NULL);
 	}
 	kv_answer_send(answer);
 }
@@ -498,40 +469,6 @@ struct finding {
 	bool refused;
 };
 
-/*
- * Make room for a pair of @need bytes. Few transactions find much, so an answer
- * begins small. This may replace its skb with a draft, which never has to grow.
- */
-static bool answer_grow(struct kv_answer *answer, size_t need)
-{
-	const gfp_t gfp = GFP_NOIO | __GFP_ACCOUNT | __GFP_NOWARN;
-	struct sk_buff *skb = answer->skb, *draft;
-
-	if (skb->len - answer->start + need + KV_ANSWER > KV_ANSWER_MAX)
-		return false;
-	need += (1 + answer->rest) * KV_ANSWER;
-	if (skb_tailroom(skb) >= need)
-		return true;
-	if (skb->len + need > PAXOS_DRAFT_MAX)
-		return false;
-	need = max_t(size_t, need, skb->len);
-	if (!pskb_expand_head(skb, 0, need, skb_end_offset(skb) + need > PAXOS_LINEAR_MAX ?
-					    gfp & ~__GFP_DIRECT_RECLAIM : gfp))
-		return true;
-	BUILD_BUG_ON(KV_ANSWER_LONG + 2 * KV_ANSWER > PAXOS_DRAFT_MAX);
-	BUILD_BUG_ON(KV_ANSWER_SHARED + KV_ANSWER_MAX > PAXOS_DRAFT_MAX);
-	BUILD_BUG_ON(PAXOS_KV_TXNS_MAX * KV_ANSWER > KV_ANSWER_SHARED);
-	/* so that a new answer is no draft */
-	BUILD_BUG_ON(KV_ANSWER_SHARED > PAXOS_LINEAR_MAX);
-	draft = paxos_draft_new(PAXOS_DRAFT_MAX, gfp);
-	if (!draft)
-		return false;
-	skb_put_data(draft, skb->data, skb->len);
-	consume_skb(skb);
-	answer->skb = draft;
-	return true;
-}
-
 /* kv_found: add what a get of the transaction found to the answer. */
 static bool call_found(void *context, const struct kv_pair *pair)
 {
@@ -548,10 +485,10 @@ static bool call_found(void *context, const struct kv_pair *pair)
 		return kv_filling_add(&filling, pair, finding->result->operation);
 	}
 	if (kv_pair_large(pair) ||
-	    (answer->large && !answer_grow(answer, kv_pair_size(pair) + nla_total_size(4))))
+	    (answer->large && !kv_answer_grow(answer, kv_pair_size(pair) + nla_total_size(4))))
 		kv_pair_shorten(&shown);
 	if (answer->more || finding->refused ||
-	    !answer_grow(answer, kv_pair_size(&shown) + nla_total_size(4)) ||
+	    !kv_answer_grow(answer, kv_pair_size(&shown) + nla_total_size(4)) ||
 	    kv_pair_put(answer->skb, &shown, NULL, &finding->result->operation)) {
 		answer->more = true;
 		return false;
@@ -574,7 +511,7 @@ static void batch_answer(struct kv_call *call, u8 outcome, const struct kv_resul
 	if (outcome != PAXOS_RESULT_CHOSEN)
 		result = NULL;
 	if (answer->rest) {
-		answer_put(answer, outcome, store->applied, result);
+		kv_answer_put(answer, outcome, store->applied, result);
 		kv_answer_next(answer);
 		if (store->next_txn && !call->ended) {
 			kv_answer_part(answer);
@@ -626,7 +563,7 @@ int kv_call_apply(struct kv_replica *replica, u64 slot, const void *bytes,
 		kv_calls_kept(replica, result->seq, 0);
 	if (!call)
 		return err;
-	skb = call->answer.skb;	/* see answer_grow() */
+	skb = call->answer.skb;	/* see kv_answer_grow() */
 	if (skb && (err || result->status || finding.refused)) {
 		skb_trim(skb, before);
 		call->answer.more = false;

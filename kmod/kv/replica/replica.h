@@ -396,6 +396,9 @@ bool kv_pairs_found(void *context, const struct kv_pair *pair);
 void kv_answer_end(struct net *net, const struct nlmsghdr *request, int err,
 		   const struct netlink_ext_ack *extack);
 /* answer.c: any context but hard interrupt */
+bool kv_answer_grow(struct kv_answer *answer, size_t need);
+void kv_answer_put(struct kv_answer *answer, u8 outcome, u64 revision,
+		   const struct kv_result *result);
 void kv_answer_next(struct kv_answer *answer);
 int kv_answer_send(struct kv_answer *answer);
 void kv_answer_free(struct kv_answer *answer);
