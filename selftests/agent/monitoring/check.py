@@ -21,6 +21,7 @@ TESTS = TOP / "selftests/agent/monitoring/alerts_test.yml"
 MARK = "<!-- make metrics-table writes the rest of this file -->\n"
 SELECTOR = re.compile(r"\b((?:paxos|etcd|grpc|process)_\w+)(?:\{(.*?)\})?")
 MATCHER = re.compile(r'(\w+)[=!~]+"(.*?)"')
+GATEWAYS = "paxos-etcd", "paxos-zookeeper", "paxos-consul"
 # Labels whose values depend on the cluster.
 FREE = {"group", "member", "consumer", "n", "lockspace"}
 # What paxosd_page.c says of the group's health.
@@ -56,14 +57,26 @@ def series(text):
     return found
 
 
-def table(daemon, page):
+def rows(daemon, page):
+    """Each metric's table row: first with * for the daemon's name, then as it is."""
     written = series(page)
-    text = f"\n## {daemon}\n\n| metric | type | labels | meaning |\n|---|---|---|---|\n"
     for name, meaning, kind in sorted(re.findall(r"# HELP (\S+) (.*)\n# TYPE \1 (.*)", page)):
         labels = written[name + "_count" if kind == "histogram" else name]
-        shown = ", ".join(f"`{label}`" for label in labels if label != "group")
-        text += f"| `{name}` | {kind} | {shown} | {meaning} |\n"
-    return text
+        shown = ",".join(label for label in labels if label != "group")
+        selector = f"{name}{{{shown}}}" if shown else name
+        row = f"| `{selector}` | {kind} | {meaning} |\n"
+        yield row.replace(f"`{daemon.replace('-', '_')}_", "`paxos_*_"), row
+
+
+def tables(found):
+    """A table for each daemon, and one for the metrics that all gateways have."""
+    own = {daemon: dict(rows(daemon, page)) for daemon, page in found.items()}
+    shared = set.intersection(*(set(own[daemon]) for daemon in GATEWAYS))
+    sections = {daemon: [row for key, row in own[daemon].items() if key not in shared]
+                for daemon in own}
+    sections["All gateways"] = sorted(shared)
+    return "".join(f"\n## {title}\n\n| metric | type | meaning |\n|---|---|---|\n{''.join(lines)}"
+                   for title, lines in sections.items())
 
 
 def unwritten(path, written):
@@ -119,7 +132,7 @@ def main():
         return __doc__
     found = pages(sys.argv[1])
     manual = TABLE.read_text().split(MARK)[0] + MARK
-    manual += "".join(table(daemon, page) for daemon, page in found.items())
+    manual += tables(found)
     if sys.argv[2:]:
         TABLE.write_text(manual)
         return None
