@@ -65,8 +65,8 @@ SCENARIO(the_agents_say_that_a_cluster_is_ahead_of_the_clock)
 	ON(1, RESTORE " --yes --after 90000000000000");
 	start_first(1);
 	UNTIL(logged(1, "revision is ahead of the clock"));
-	CHECK(shows(1, "revision is ahead of the clock*--after"));
-	CHECK(is(1, "kind", "revision_ahead"));
+	CHECK(shows(1, "note: the store's revision is ahead of the clock*--after"));
+	CHECK(strstr(run(NULL, NODE(1), "paxosctl status -j")->out.text, "\"revision_ahead\""));
 }
 
 SCENARIO(a_restore_is_one_command_on_each_host)
