@@ -61,6 +61,45 @@ a_grant_lets_paxosctl_work() {
 	alice kv del "${wait[@]}" --prefix app/
 }
 
+# Alice has other grants, and the stranger has none.
+a_queue_command_names_a_grant_that_suffices() {
+	local words stranger=(on 1 setpriv --reuid 1004 --regid 1004 --clear-groups "${plain[@]}" paxosctl)
+	for words in 'show mail' 'show mail a' 'show --dead mail' 'len mail' 'list mail'; do
+		read -ra words <<<"$words"
+		refused 1 '"Grant = 1001 read queue/mail/" in' alice queue "${words[@]}"
+		refused 1 '"Grant = 1004 read queue/mail/" in' "${stranger[@]}" queue "${words[@]}"
+	done
+	for words in 'purge mail' 'purge --dead mail' 'delete mail a' 'retry mail' 'pop mail' \
+		'push --delay 1h mail A' 'work -w 0 mail -- true'; do
+		read -ra words <<<"$words"
+		refused 1 '"Grant = 1001 lock mail" in' alice queue "${words[@]}"
+		refused 1 '"Grant = 1004 lock mail" in' "${stranger[@]}" queue "${words[@]}"
+	done
+}
+
+a_grant_covers_the_queue_commands() {
+	local item
+	grants 1 '1001 write app/ 64K' '1001 lock job-*' '1001 service web' '@2000 read app/' \
+		'1003 write app/' '1001 lock mail' '1002 read queue/mail/'
+	reload 1
+	for item in dead gone ready; do
+		alice queue push "${wait[@]}" --id "$item" mail "${item^^}"
+	done
+	alice queue push "${wait[@]}" --id later --delay 1h mail LATER
+	item=$(alice -j queue pop "${wait[@]}" mail)
+	alice queue release "${wait[@]}" --dead mail dead "$(field token "$item")"
+	alice queue delete "${wait[@]}" mail gone
+	[ "$(bob queue show "${wait[@]}" mail | awk 'NR > 1 { printf "%s ", $2 }')" = 'ready delayed dead ' ]
+	[ "$(bob queue show "${wait[@]}" --raw mail later)" = LATER ]
+	refused 1 '"Grant = 1002 lock mail" in' bob queue delete "${wait[@]}" mail ready
+	refused 1 '"Grant = 1002 lock mail" in' bob queue purge "${wait[@]}" mail
+	[ "$(alice queue purge "${wait[@]}" mail)" = 'items deleted: 2' ]
+	[ "$(alice queue purge "${wait[@]}" --dead mail)" = 'dead letters deleted: 1' ]
+	[ -z "$(on 1 paxosctl kv get "${wait[@]}" --prefix queue/mail/)" ]
+	alice queue push "${wait[@]}" --delay 100ms mail SOON
+	alice queue pop "${wait[@]}" -w "${PATIENCE}s" mail | grep SOON >&2
+}
+
 a_grant_deletes_no_prefix_of_a_gateway() {
 	on 1 paxosctl kv txn "${wait[@]}" --reserved 'then' put /gateways/consul/app/gw/ '' put app/gw/acl on
 	refused 1 "a gateway's keys" alice kv del "${wait[@]}" --prefix app/
@@ -228,6 +267,8 @@ run_tests \
 	a_port_id_inherits_neither_answers_nor_a_scope \
 	a_refusal_says_what_to_grant \
 	a_grant_lets_paxosctl_work \
+	a_queue_command_names_a_grant_that_suffices \
+	a_grant_covers_the_queue_commands \
 	a_grant_deletes_no_prefix_of_a_gateway \
 	a_transaction_that_reads_needs_no_more \
 	but_only_so_far \

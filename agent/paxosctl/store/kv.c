@@ -68,6 +68,8 @@ static int not_chosen(const struct store *store, bool unknown, const char *why)
 int store_complain(const struct store *store, int error, const char *text)
 {
 	struct failure failure = { .error = -error };
+	const char *advice = error == -EPERM && *store->grant ? strstr(text, "\"Grant = ") : NULL;
+	int user = 0;
 
 	switch (error) {
 	case 0:
@@ -89,8 +91,14 @@ int store_complain(const struct store *store, int error, const char *text)
 		/* The state of the group has nothing to do with these. */
 		return wrong(store->arguments, "%s", text);
 	}
+	/* The refusal names a grant for this request alone. */
+	if (advice)
+		sscanf(advice, "\"Grant = %*u%n", &user);
 	/* We have better words than strerror(), and advice. */
-	if (strcmp(text, strerror(-error)))
+	if (user)
+		snprintf(failure.sentence, sizeof(failure.sentence), "%.*s %s\" in paxosd.conf",
+			 (int)(advice - text) + user, text, store->grant);
+	else if (strcmp(text, strerror(-error)))
 		snprintf(failure.sentence, sizeof(failure.sentence), "%s", text);
 	return view_explain(store->arguments, &failure, store->group);
 }

@@ -16,6 +16,7 @@
 /*
  * A group's store. @result: of the last request, and valid until the next one.
  * @claims: of the gateways, once a check has read them; @claims_latest: from a quorum.
+ * @grant: what the whole command needs, as paxos_keys_grant() puts it; or "".
  */
 struct store {
 	const struct arguments *arguments;
@@ -25,6 +26,7 @@ struct store {
 	bool claims_latest;
 	uint32_t group;
 	uint32_t timeout;
+	char grant[PAXOS_KEYS_GRANT_SIZE];
 };
 
 /*

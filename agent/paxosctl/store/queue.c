@@ -49,6 +49,15 @@ const struct option_spec queue_retry_options[] = {
 	OPTION_END
 };
 
+void queue_needs(struct store *store, const char *name, bool write)
+{
+	char space[RECIPE_KEY];
+
+	snprintf(space, sizeof(space), PAXOS_KEYS_QUEUE "%s/", name);
+	if (!paxos_keys_grant(store->grant, space, strlen(space), write))
+		*store->grant = '\0';
+}
+
 static int argument_delay(const struct arguments *arguments, uint64_t *delay)
 {
 	const char *text = argument(arguments, "delay");
@@ -140,6 +149,7 @@ int run_queue_pop(const struct arguments *arguments)
 		return EXIT_ERROR;
 	if (store_open(arguments, &store))
 		return EXIT_ERROR;
+	queue_needs(&store, name, true);
 	result = store_call(&store, &(struct paxos_request){
 		.op = PAXOS_OP_POP,
 		.key = paxos_string(name),
@@ -271,6 +281,7 @@ int run_queue_retry(const struct arguments *arguments)
 
 	if (check_name(arguments, name.at) || store_open(arguments, &store))
 		return EXIT_ERROR;
+	queue_needs(&store, name.at, true);
 	result = store_call(&store, &(struct paxos_request){ .op = PAXOS_OP_LENGTH, .key = name }) ?:
 		 (delayed ? retry_delayed : retry_dead)(&store, name, &done);
 	if (print_json && (!result || done)) {

@@ -33,6 +33,7 @@ int run_queue_delete(struct store *store)
 	char id[PAXOS_NAME_MAX + 1];
 	int result;
 
+	queue_needs(store, request.key.at, true);
 	result = check_name(arguments, request.key.at) ?: item_find(store, id, &item);
 	free(item);
 	if (result)
@@ -102,6 +103,7 @@ int run_queue_purge(struct store *store)
 
 	if (check_name(arguments, arguments->operands[0]))
 		return EXIT_ERROR;
+	queue_needs(store, arguments->operands[0], true);
 	paxos_client_set_batch(store->client, true);
 	/* An item whose delay ends meanwhile is in the second listing. */
 	purge_part(&purge, dead ? PAXOS_KEYS_DEAD : PAXOS_KEYS_DELAY, dead ? PAXOS_F_DEAD : 0);

@@ -199,6 +199,7 @@ int run_queue_show(struct store *store)
 
 	if (one ? dead : raw)
 		return wrong(arguments, one ? "give either --dead or an ID" : "--raw needs an ID");
+	queue_needs(store, arguments->operands[0], false);
 	result = check_name(arguments, arguments->operands[0]) ?: one ? item_find(store, id, &item) : 0;
 	revision = item ? item->revision : 0;
 	for (enum state state = dead ? DEAD : CLAIMED; !result && state < STATES; state++)

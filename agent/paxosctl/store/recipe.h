@@ -28,6 +28,8 @@ int argument_wait(const struct arguments *arguments, uint32_t *ms, bool *given);
 /* Like store_each(), but skips the keys that users have put below @prefix. */
 int recipe_each(struct store *store, const char *prefix, pair_fn take, void *arg);
 
+/* queue.c: a refusal is to name the grant that lets a user read, or @write, all of the queue. */
+void queue_needs(struct store *store, const char *name, bool write);
 /* queue_list.c: seconds, as 1:02:03. */
 void cell_age(struct table *table, struct maybe age);
 /* The numbers in the value of an item's place or claim: see linux/paxos_keys.h. */
