@@ -98,6 +98,48 @@ SCENARIO(a_restore_is_one_command_on_each_host)
 	check_fine();
 }
 
+static bool item_is(unsigned int host, const char *id, const char *state)
+{
+	return ends_with(look(NODE(host), "paxosctl queue show mail %s", id), 0, state);
+}
+
+/* A delay ends at its original time, even if it had already ended in the old history. */
+SCENARIO(delayed_items_outlast_a_restore)
+{
+	uint64_t due;
+
+	settings.one_file = true;
+	found(3, "");
+	due = world_now + 90 * SECOND;
+	ON(1, "paxosctl queue push --id late --delay 90s mail L");
+	ON(1, "paxosctl queue push --id retried mail R");
+	ON(1, "paxosctl queue release --delay 90s mail retried %llu",
+	   strtoull(run(NULL, NODE(1), "paxosctl queue pop mail")->out.text + strlen("retried"), NULL, 10));
+	ON(1, "paxosctl queue push --id early --delay 10s mail E");
+	ON(2, "paxosctl snapshot save " BACKUP);
+	CHECK(item_is(2, "early", "delayed"));
+	ON(1, "paxosctl queue push --id lost --delay 1s mail X");
+	UNTIL(item_is(2, "early", "ready"));
+	ON(1, "paxosctl queue purge mail");
+	service_stop(NODE(2));
+	ON(2, RESTORE " --yes");
+	start_first(2);
+	rejoin(3, 2, "");
+	rejoin(1, 2, "");
+	confirm(3);
+	UNTIL(item_is(1, "early", "ready"));
+	REFUSED(1, "has no item", 1, "paxosctl queue show mail lost");
+	CHECK(world_now < due - 2 * SECOND);
+	task_sleep(due - 2 * SECOND - world_now);
+	CHECK(item_is(1, "late", "delayed") && item_is(1, "retried", "delayed"));
+	UNTIL(item_is(1, "late", "ready") && item_is(1, "retried", "ready"));
+	CHECK(world_now < due + 10 * SECOND);
+	REFUSED(0, "  E\n", 3, "paxosctl queue pop mail");
+	REFUSED(0, "  L\n", 3, "paxosctl queue pop mail");
+	REFUSED(0, "\"deliveries\":2", 3, "paxosctl -j queue pop mail");
+	CHECK(lacks(1, "queue/mail/paxos.due/") && lacks(1, "queue/mail/order.delay/"));
+}
+
 SCENARIO(a_repeated_command_loses_nothing)
 {
 	const char *new;
