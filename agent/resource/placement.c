@@ -172,7 +172,7 @@ static bool is_down(const struct placement *placement, uint64_t token, char text
 		if (placement_successor(placement) || append_obstacle(placement, text))
 			return true;
 		if (placement->shared)
-			append(text, ": run systemctl enable --now paxos-failover on its hosts");
+			append(text, ": run systemctl enable --now paxos-failover on its hosts, or correct its Hosts");
 		else
 			append(text, ": waiting for paxos-%s@%s to start; see %s.md",
 			       volume ? "volume" : "failover", volume ?: placement->name,

@@ -11,8 +11,13 @@
 static int join_operands(const struct arguments *arguments, char **text)
 {
 	size_t size;
-	FILE *lines = open_memstream(text, &size);
+	FILE *lines;
 
+	for (unsigned int i = 1; i < arguments->n_operands; i++)
+		if (!strchr(arguments->operands[i], '='))
+			return wrong(arguments, "'%s' is not KEY=VALUE: put quotes around a setting that has spaces",
+				     arguments->operands[i]);
+	lines = open_memstream(text, &size);
 	for (unsigned int i = 1; lines && i < arguments->n_operands; i++)
 		fprintf(lines, "%s\n", arguments->operands[i]);
 	return lines && !fclose(lines) ? EXIT_FINE : wrong(arguments, "out of memory");

@@ -45,11 +45,12 @@ SCENARIO(one_command_defines_changes_and_removes_a_service)
 SCENARIO(a_definition_waits_for_hosts_and_may_name_them)
 {
 	opt_in(0);
-	REFUSED(1, "enable --now paxos-failover on its hosts", 3, ADD "Unit=app-1 Unit=app-2 Hosts=HOST2.example,3");
+	REFUSED(1, "enable --now paxos-failover on its hosts, or correct its Hosts", 3, ADD "Unit=app-1 Unit=app-2 Hosts=HOST2.example,3");
 	for (unsigned int host = 1; host <= 3; host++)
 		service_install(app, NODE(host));
 	task_sleep(5 * SECOND);
 	CHECK(!DAEMON(1) && DAEMON(2) && DAEMON(3));
+	REFUSED(1, "'dev' is not KEY=VALUE: put quotes", 3, ADD "Address=10.77.200.1/16 dev eth0");
 	REFUSED(1, "none of its present hosts", 3, ADD "Unit=app-1 Unit=app-2 Hosts=host1");
 	ON(3, ADD "Unit=app-1 Unit=app-2 Hosts=host1,host2");
 	UNTIL(listed(1, "standby"));
