@@ -314,6 +314,24 @@ static int read_revoked(struct reading *reading, const char *path)
 	return result;
 }
 
+/* GnuTLS checks this for the CAs that a client sends, but not for the trusted one. Go checks all. */
+bool tls_may_issue_clients(gnutls_x509_crt_t ca)
+{
+	char oid[128];
+
+	for (unsigned int i = 0;; i++) {
+		const int result = gnutls_x509_crt_get_key_purpose_oid(ca, i, oid,
+								       &(size_t){ sizeof(oid) }, NULL);
+
+		if (result == GNUTLS_E_SHORT_MEMORY_BUFFER)
+			continue;
+		if (result < 0)
+			return !i && result == GNUTLS_E_REQUESTED_DATA_NOT_AVAILABLE;
+		if (!strcmp(oid, GNUTLS_KP_TLS_WWW_CLIENT) || !strcmp(oid, GNUTLS_KP_ANY))
+			return true;
+	}
+}
+
 static int read_cas(struct reading *reading, const struct settings *settings)
 {
 	const char *key = settings->remote ? "ServerCA" : "ClientCA";
@@ -332,7 +350,8 @@ static int read_cas(struct reading *reading, const struct settings *settings)
 	reading->path = path;
 	for (i = 0; i < files->n_cas; i++) {
 		result = tls_identify(files->cas[i], &id);
-		if (!result && !tls_revoked(files, &id))
+		if (!result && !tls_revoked(files, &id) &&
+		    (settings->remote || tls_may_issue_clients(files->cas[i])))
 			result = gnutls_certificate_set_x509_trust(files->credentials,
 								   &files->cas[i], 1);
 		if (result < 0)

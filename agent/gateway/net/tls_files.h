@@ -22,7 +22,7 @@ struct tls_id {
 /**
  * struct tls_files - one consistent set
  * @valid_from, @valid_until: when the server's certificate may be used
- * @cas: the @n_cas certificates of ClientCA or ServerCA, including revoked ones
+ * @cas: the @n_cas certificates of ClientCA or ServerCA, including those that are not trusted
  * @revoked: @n_revoked certificates, sorted
  * @users: references; only one thread at a time has any
  */
@@ -45,6 +45,8 @@ void tls_files_put(struct tls_files *files);
 bool tls_files_current(const struct tls_files *files, const struct settings *settings,
 		       char *error, size_t size);
 
+/* Does its extended key usage allow that? Otherwise it is not trusted, although it is in ClientCA. */
+bool tls_may_issue_clients(gnutls_x509_crt_t ca);
 /* 0, or an error of GnuTLS. */
 int tls_identify(gnutls_x509_crt_t certificate, struct tls_id *id);
 bool tls_revoked(const struct tls_files *files, const struct tls_id *id);

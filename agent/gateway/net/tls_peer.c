@@ -23,21 +23,44 @@ static bool is_common_name(const gnutls_x509_ava_st *part)
 	       !memcmp(part->oid.data, oid, strlen(oid));
 }
 
+/* GnuTLS reports an empty RDN like the end of the name. Each RDN takes at least two bytes. */
+int tls_subject_parts(gnutls_x509_crt_t certificate)
+{
+	gnutls_x509_ava_st part;
+	gnutls_x509_dn_t subject;
+	gnutls_datum_t der;
+	int n;
+
+	if (gnutls_x509_crt_get_subject(certificate, &subject) ||
+	    gnutls_x509_crt_get_raw_dn(certificate, &der))
+		return -1;
+	gnutls_free(der.data);
+	n = der.size / 2;
+	while (n && gnutls_x509_dn_get_rdn_ava(subject, n - 1, 0, &part) == GNUTLS_E_ASN1_ELEMENT_NOT_FOUND)
+		n--;
+	return n;
+}
+
 /* gnutls_x509_crt_get_dn_by_oid() would return the name with escapes. */
 static char *common_name(gnutls_x509_crt_t certificate)
 {
 	gnutls_x509_ava_st part, name = { 0 };
 	gnutls_x509_dn_t subject;
-	int i, j, found = 0;
+	int i, j, result, found = 0;
+	const int parts = tls_subject_parts(certificate);
 
 	if (gnutls_x509_crt_get_subject(certificate, &subject))
 		return NULL;
-	for (i = 0; !gnutls_x509_dn_get_rdn_ava(subject, i, 0, &part); i++)
-		for (j = 0; !gnutls_x509_dn_get_rdn_ava(subject, i, j, &part); j++)
+	for (i = 0; i < parts; i++) {
+		for (j = 0; !(result = gnutls_x509_dn_get_rdn_ava(subject, i, j, &part)); j++)
 			if (is_common_name(&part)) {
 				name = part;
 				found++;
 			}
+		/* What cannot be read may be another name. */
+		if (result != GNUTLS_E_ASN1_ELEMENT_NOT_FOUND)
+			return NULL;
+	}
 	return found == 1 && is_text(&name) ?
 		       strndup((const char *)name.value.data, name.value.size) : NULL;
 }
@@ -101,6 +124,7 @@ const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
 	unsigned int i, n = 0, status;
 	const gnutls_datum_t *sent = gnutls_certificate_get_peers(session, &n);
 	gnutls_x509_crt_t certificate;
+	const char *why = NULL;
 	bool *seen;
 	int result;
 
@@ -124,8 +148,11 @@ const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
 		}
 		gnutls_x509_crt_deinit(certificate);
 	}
+	for (i = 0; !result && status & GNUTLS_CERT_SIGNER_NOT_FOUND && i < files->n_cas; i++)
+		if (seen[i] && !tls_may_issue_clients(files->cas[i]))
+			why = "is from a CA whose extended key usage lacks clientAuth";
 	free(seen);
-	return result ? "cannot be parsed" : status_text(status);
+	return result ? "cannot be parsed" : why ?: status_text(status);
 }
 
 bool tls_peer_revoked(const struct tls_peer *peer, const struct tls_files *files)

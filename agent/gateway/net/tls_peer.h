@@ -30,5 +30,7 @@ struct tls_peer {
 const char *tls_peer_verify(struct tls_peer *peer, gnutls_session_t session,
 			    const struct tls_files *files);
 bool tls_peer_revoked(const struct tls_peer *peer, const struct tls_files *files);
+/* How many RDNs its subject has, up to the last one that is not empty. -1: it cannot be read. */
+int tls_subject_parts(gnutls_x509_crt_t certificate);
 
 #endif

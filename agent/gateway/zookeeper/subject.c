@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include "base/utf8.h"
+#include "gateway/net/tls_peer.h"
 #include "subject.h"
 
 #define SUBJECT_GNUTLS_MAX 1024
@@ -94,21 +95,6 @@ static bool subject_misread(const gnutls_x509_ava_st *part)
 	       utf8_valid(part->value.data, i);
 }
 
-/* GnuTLS reports an empty RDN like the end of the name. Each RDN takes at least two bytes. */
-static bool subject_ends_at(gnutls_x509_crt_t certificate, gnutls_x509_dn_t name, unsigned int n)
-{
-	gnutls_x509_ava_st part;
-	gnutls_datum_t der;
-
-	if (gnutls_x509_crt_get_raw_dn(certificate, &der))
-		return false;
-	gnutls_free(der.data);
-	for (; n < der.size / 2; n++)
-		if (gnutls_x509_dn_get_rdn_ava(name, n, 0, &part) != GNUTLS_E_ASN1_ELEMENT_NOT_FOUND)
-			return false;
-	return true;
-}
-
 static char *subject_java(gnutls_x509_crt_t certificate)
 {
 	int n = 0, i, result;
@@ -127,7 +113,7 @@ static char *subject_java(gnutls_x509_crt_t certificate)
 	while (!(result = gnutls_x509_dn_get_rdn_ava(name, n, 0, &part)))
 		n++;
 	/* A part that cannot be read must not leave the name of somebody else. */
-	faithful = subject_ends_at(certificate, name, n);
+	faithful = tls_subject_parts(certificate) == n;
 	while (result == GNUTLS_E_ASN1_ELEMENT_NOT_FOUND && n--) {
 		for (i = 0; !(result = gnutls_x509_dn_get_rdn_ava(name, n, i, &part)); i++) {
 			fputs(i ? "+" : "", out);

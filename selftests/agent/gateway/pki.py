@@ -2,6 +2,7 @@
 """Keys, certificates and revocation lists, made by openssl in the current directory."""
 import itertools
 import pathlib
+import ssl
 import subprocess
 
 serials = itertools.count(0x1000)
@@ -23,6 +24,15 @@ commonName = supplied
 [authority]
 basicConstraints = critical,CA:TRUE
 keyUsage = keyCertSign,cRLSign
+[server_authority]
+basicConstraints = critical,CA:TRUE
+extendedKeyUsage = serverAuth
+[client_authority]
+basicConstraints = critical,CA:TRUE
+extendedKeyUsage = serverAuth,clientAuth
+[any_authority]
+basicConstraints = critical,CA:TRUE
+extendedKeyUsage = anyExtendedKeyUsage
 [server]
 keyUsage = digitalSignature,keyEncipherment
 extendedKeyUsage = serverAuth
@@ -73,6 +83,14 @@ def issue(name, kind, ca=None, key=EC, dates="-days 2", subject=None):
     signer = f"-cert {ca}.pem -keyfile {ca}.key" if ca else f"-selfsign -keyfile {name}.key"
     openssl(f"ca -batch -notext -config openssl.cnf {signer} {dates} -extensions {kind} "
             f"-in request -out {name}.pem")
+
+
+def empty_a_part(name: str, ca: str) -> None:
+    """In the subject of NAME.pem, an empty set and O=x take the place of O=xxx."""
+    write("edited.pem", ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(read(f"{name}.pem")).replace(
+        bytes.fromhex("310c300a060355040a0c03787878"), bytes.fromhex("3100310a3008060355040a0c0178"))))
+    openssl(f"x509 -in edited.pem -clrext -key {name}.key -out own.pem")
+    openssl(f"x509 -in own.pem -CA {ca}.pem -CAkey {ca}.key -out {name}.pem")
 
 
 def revocations(ca, *names):

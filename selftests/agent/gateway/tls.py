@@ -242,6 +242,13 @@ def test_intermediate_cas():
         refused(connect("carol"), "is in RevocationList")
 
 
+def test_a_ca_that_is_only_for_servers():
+    issue("servers", "server_authority")
+    issue("grace", "client", "servers")
+    with server(ClientCA="servers.pem"):
+        refused(connect("grace"), "CA whose extended key usage lacks clientAuth")
+
+
 def test_revoked_cas_that_are_in_client_ca():
     """No client sends the certificate of its CA."""
     for name, kind, ca in (("upper", "authority", "ca"), ("lower", "authority", "upper"),

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import launch
-from pki import issue, openssl, read, revocations, write
+from pki import EC, empty_a_part, issue, openssl, read, revocations, write
 from ports import free_port
 from testing import cleanup, equal, main, started
 
@@ -87,6 +87,46 @@ def test_all_client_cas_of_one_name_count() -> None:
     write("list.pem", revocations("old", "of-old"))
     server = gateway(f"RevocationList = {Path.cwd()}/list.pem")
     equal([serves(server, name) for name in ("of-old", "of-rsa")], [False, True])
+
+
+def test_a_ca_that_is_only_for_servers_admits_no_client() -> None:
+    issue("ca", "authority")
+    issue("server", "server", "ca")
+    for name, kind, ca in (("servers", "server", None), ("both", "client", None), ("any", "any", None),
+                           ("listed", "server", "ca"), ("sent", "server", "ca"),
+                           ("below", "client", "servers"), ("anchor", "client", "servers")):
+        issue(name, f"{kind}_authority", ca)
+        issue(f"of-{name}", "client", name)
+    for name in "sent", "below":
+        write(f"of-{name}.pem", read(f"of-{name}.pem", f"{name}.pem"))
+    write("cas.pem", read(*(f"{name}.pem" for name in ("ca", "servers", "both", "any", "listed", "anchor"))))
+    expected = {"servers": False, "both": True, "any": True, "listed": False, "sent": False,
+                "below": False, "anchor": True}
+    for server in servers():
+        equal({name: serves(server, f"of-{name}") for name in expected}, expected)
+
+
+def test_a_subject_does_not_end_at_an_empty_part() -> None:
+    def etcdctl(server: launch.Server, client: str, words: str) -> str:
+        return subprocess.run(
+            ["etcdctl", f"--endpoints=https://{server.address}", "--cacert=ca.pem", f"--cert={client}.pem",
+             f"--key={client}.key", f"--command-timeout={launch.PATIENCE}s", *words.split()],
+            env={"PATH": os.environ["PATH"], "ETCDCTL_API": "3"}, stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT, text=True, check=False).stdout
+
+    for name, kind, ca in ("ca", "authority", None), ("server", "server", "ca"), ("root", "client", "ca"):
+        issue(name, kind, ca)
+    write("cas.pem", read("ca.pem"))
+    subjects = {"after": "/O=xxx/CN=root", "before": "/CN=root/O=xxx", "two": "/CN=root/O=xxx/CN=other"}
+    for name, subject in subjects.items():
+        openssl(f"genpkey {EC} -out {name}.key")
+        openssl(f"req -x509 -key {name}.key -CA ca.pem -CAkey ca.key -out {name}.pem -subj {subject}")
+        empty_a_part(name, "ca")
+    for server in servers():
+        etcdctl(server, "root", "user add root --no-password")
+        assert "Authentication Enabled" in etcdctl(server, "root", "auth enable")
+        equal({name: serves(server, name) and etcdctl(server, name, "user list") == "root\n"
+               for name in subjects}, {"after": True, "before": True, "two": False})
 
 
 def test_the_chain_is_sent_as_the_file_has_it() -> None:

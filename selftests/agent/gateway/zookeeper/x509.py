@@ -8,7 +8,7 @@ from typing import Any
 from protocol import (ALL, LONG_LIVED, Acl, Connection, Error, cleanup, create, equal, get_acl,
                       get_data, main, start, who_am_i)
 from servers import CLASSPATH, ZooKeeper
-from pki import issue, openssl, read, write
+from pki import empty_a_part, issue, openssl, read, write
 from ports import free_port
 
 NETTY = ("buffer", "codec", "common", "handler", "resolver", "transport", "transport-native-epoll",
@@ -126,11 +126,7 @@ def test_a_subject_does_not_end_at_an_empty_part() -> None:
     server = gateway()
     creator(connect(server.port, certify("/CN=admin")), "/a")
     certify("/CN=admin/O=xxx")
-    # An empty set and O=x take the place of O=xxx.
-    write("edited.pem", ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(read("client.pem")).replace(
-        bytes.fromhex("310c300a060355040a0c03787878"), bytes.fromhex("3100310a3008060355040a0c0178"))))
-    openssl("x509 -in edited.pem -clrext -key client.key -out own.pem")
-    openssl("x509 -in own.pem -CA ca.pem -CAkey ca.key -out client.pem")
+    empty_a_part("client", "ca")
     equal(connect(server.port, client_context()).call(get_data("/a")).err, Error.NO_AUTH)
 
 
