@@ -106,17 +106,31 @@ static void plan_record(struct changes *changes, const struct catalog_view *view
 	changes_add(changes, record->key, result);
 }
 
-static void plan_unit(struct changes *changes, const char *unit, json_t *records)
+/* Moves the first unit of @queue into @changes. */
+static void plan_unit(struct changes *changes, json_t *queue)
 {
-	const char *key;
-	json_t *record;
+	const char *unit = json_object_iter_key(json_object_iter(queue)), *key;
+	json_t *records = json_object_get(queue, unit), *record;
 
 	json_object_foreach(records, key, record)
 		changes_add(changes, key, json_incref(record));
-	json_object_set(changes->units, unit, json_true());
+	json_object_set(changes->units, unit, records);
+	json_object_del(queue, unit);
 }
 
-static void plan_units(struct changes *changes, const struct catalog_view *view, json_t *lacking)
+static void plan_units(struct changes *changes, struct catalog_view *view)
+{
+	while (json_object_size(view->backlog) && json_object_size(changes->units) < UNITS_MAX &&
+	       changes_fit(changes))
+		plan_unit(changes, view->backlog);
+	changes->alone = json_object_size(view->retries) && !json_object_size(changes->units) &&
+			 !changes->careful;
+	if (changes->alone)
+		plan_unit(changes, view->retries);
+}
+
+/* Sorts the @lacking units into the view's queues. */
+static void plan_queues(struct changes *changes, struct catalog_view *view, json_t *lacking)
 {
 	const char *unit;
 	json_t *records;
@@ -125,24 +139,11 @@ static void plan_units(struct changes *changes, const struct catalog_view *view,
 	json_object_foreach_safe(view->suspects, next, unit, records)
 		if (!json_object_get(lacking, unit))
 			json_object_del(view->suspects, unit);
-	json_object_foreach(lacking, unit, records) {
-		if (json_object_get(view->suspects, unit))
-			continue;
-		if (json_object_size(changes->units) < UNITS_MAX && changes_fit(changes))
-			plan_unit(changes, unit, records);
-		else
-			changes->more = true;
-	}
-	json_object_foreach(view->suspects, unit, records) {
-		if (json_object_get(view->resting, unit))
-			continue;
-		if (changes->careful || json_object_size(changes->units)) {
-			changes->more = true;
-		} else {
-			plan_unit(changes, unit, json_object_get(lacking, unit));
-			changes->alone = true;
-		}
-	}
+	json_object_foreach(lacking, unit, records)
+		if (!json_object_get(view->resting, unit) &&
+		    json_object_set(json_object_get(view->suspects, unit) ? view->retries : view->backlog,
+				    unit, records))
+			catalog_set(&changes->json, unit, NULL);
 	changes->pending = json_object_size(lacking);
 }
 
@@ -159,13 +160,13 @@ static void plan_node(struct changes *changes, const struct catalog_view *view)
 	changes_set(changes, view, KEY(LAYOUT_NODE, options.node, NULL), presence_node(agent));
 }
 
-void changes_plan(struct changes *changes, const struct catalog_view *view)
+static void plan_survey(struct changes *changes, struct catalog_view *view)
 {
 	const struct record *record;
 	json_t *lacking;
 
-	changes->json = json_object();
-	changes->units = json_object();
+	json_object_clear(view->backlog);
+	json_object_clear(view->retries);
 	if (!view->records ||
 	    (changes->departure && !listed(view->records, KEY(LAYOUT_NODE, options.node, NULL))))
 		return;
@@ -183,6 +184,28 @@ void changes_plan(struct changes *changes, const struct catalog_view *view)
 			    json_pack("{ss si}", "Client", options.address, "TTL", options.node_timeout));
 		changes_set(changes, view, CHECK_KEY(CHECK_ALIVE), presence_check(options.node, true));
 	}
-	plan_units(changes, view, lacking);
+	plan_queues(changes, view, lacking);
 	json_decref(lacking);
+}
+
+static bool has_queued(const struct catalog_view *view)
+{
+	return json_object_size(view->backlog) || json_object_size(view->retries);
+}
+
+/* A survey for each commit would take quadratic time. But the last word is always a survey's. */
+void changes_plan(struct changes *changes, struct catalog_view *view)
+{
+	changes->json = json_object();
+	changes->units = json_object();
+	changes->surveys = !view->surveyed || !has_queued(view);
+	if (changes->surveys) {
+		plan_survey(changes, view);
+		view->surveyed = !changes->more;
+	}
+	changes->mixed = json_object_size(changes->json);
+	/* If units had to be refused with them again, each refusal would cost a survey. */
+	if (!changes->careful || !changes->mixed)
+		plan_units(changes, view);
+	changes->more |= !changes->surveys || has_queued(view);
 }

@@ -45,21 +45,26 @@ enum departure { STAYS, STOPS, LEAVES };
  * @unproven: the keys of services that no member has accepted from this process yet
  * @suspects: the units that were part of a refused commit, each with the last reason that was logged
  * @resting: those of them that are not to be tried again yet
+ * @backlog, @retries: the units that the last survey has left for later commits, each with its
+ *	records. The second has the suspects
+ * @surveyed: nothing has outdated these two, and the catalog needs nothing else first
  *
  * A unit is what may be refused by itself: a service with its checks, or a check of the node. It
- * has the key of that service or check.
+ * has the key of that service or check. A survey compares all records with the mirror.
  */
 struct catalog_view {
-	json_t *records, *unproven, *suspects, *resting;
+	json_t *records, *unproven, *suspects, *resting, *backlog, *retries;
+	bool surveyed;
 };
 
 /**
  * struct changes - one commit
  * @careful: the last commit has failed, so this one tries no suspect
  * @json: a record or null for each key; NULL: out of memory
- * @units: those in @json, as keys. With @alone, it is one suspect
+ * @units: those in @json, each with its records. With @alone, it is one suspect
  * @more: another commit must follow
- * @pending: how many units the catalog lacks
+ * @surveys: it was planned by a survey, which has found that the catalog lacks @pending units
+ * @mixed: @json has more than the units
  */
 struct changes {
 	enum departure departure;
@@ -67,7 +72,7 @@ struct changes {
 
 	json_t *json, *units;
 	size_t bytes, pending;
-	bool alone, more;
+	bool alone, more, surveys, mixed;
 };
 
 /* The record at @key among @records of fleet.h, or NULL. */
@@ -77,7 +82,7 @@ static inline json_t *listed(const json_t *records, const char *key)
 }
 
 /* changes.c. Set the first two fields of @changes, and clear the others. */
-void changes_plan(struct changes *changes, const struct catalog_view *view);
+void changes_plan(struct changes *changes, struct catalog_view *view);
 /* Has the catalog another definition than @record of the mirror, or none? */
 bool changes_lacks(const struct catalog_view *view, const struct record *record);
 

@@ -13,8 +13,9 @@
 #define PATIENCE (5 * SECOND)
 
 /*
- * @digest: of @view. @covers: the progress that @changes stands for. @rested: when the suspects
- * were last forgiven. @open: a member has answered. @verify: commit even without changes.
+ * @digest: of @view; or a member's, @borrowed until the next survey, because it takes as long.
+ * @covers: the progress that @changes stands for. @rested: when the suspects were last forgiven.
+ * @open: a member has answered. @verify: commit even without changes.
  */
 static struct {
 	struct catalog_view view;
@@ -26,7 +27,7 @@ static struct {
 	void (*ended)(const struct fault *fault);
 	enum departure departure;
 	uint64_t covers, rested;
-	bool open, busy, verify, failed;
+	bool open, busy, verify, failed, borrowed;
 } reconcile;
 
 struct progress sync_progress;
@@ -103,7 +104,9 @@ static void sync_reload(json_t *records)
 
 	json_decref(reconcile.view.records);
 	reconcile.view.records = json_incref(records);
+	reconcile.view.surveyed = false;
 	reconcile.digest = sync_digest(records);
+	reconcile.borrowed = false;
 	/* A commit replaces a lease from before a restore. */
 	reconcile.verify = true;
 	local_follow(records);
@@ -113,7 +116,7 @@ static void sync_reload(json_t *records)
 		sync_resume();
 }
 
-static void sync_committed(json_t *records)
+static void sync_committed(json_t *records, json_int_t digest)
 {
 	const struct changes *changes = &reconcile.changes;
 	struct catalog_view *view = &reconcile.view;
@@ -132,10 +135,11 @@ static void sync_committed(json_t *records)
 			json_object_del(view->records, key);
 		json_object_del(view->unproven, key);
 	}
-	reconcile.digest = sync_digest(view->records);
+	reconcile.digest = digest;
+	reconcile.borrowed = true;
 	if (!changes->more)
 		sync_progress.done = reconcile.covers;
-	pending = changes->pending - json_object_size(changes->units);
+	pending -= json_object_size(changes->units);
 	reconcile.ended(&(struct fault){ 0 });
 	sync_resume();
 }
@@ -159,8 +163,11 @@ static void sync_refused(const struct fault *fault)
 				    service ? "service" : "check", name, why);
 		if (alone)
 			json_object_set(view->resting, unit, json_true());
+		else
+			json_object_set(view->retries, unit, value);
 		json_object_set_new(view->suspects, unit, json_string_nocheck(alone ? why : ""));
 	}
+	view->surveyed &= !reconcile.changes.mixed;
 	reconcile.verify = true;
 	sync_resume();
 }
@@ -176,13 +183,16 @@ static void sync_answered(struct remote *remote, const char *failure)
 	if (!json_is_object(records) || (!whole && !reconcile.view.records))
 		fault_set(&fault, 500, "The member's answer has no records");
 	reconcile.failed = fault.code;
-	if (!fault.code) {
-		(whole ? sync_reload : sync_committed)(records);
+	if (!fault.code && whole) {
+		sync_reload(records);
+	} else if (!fault.code) {
+		sync_committed(records, json_integer_value(json_object_get(answer, "Digest")));
 	} else if (!failure && json_object_size(reconcile.changes.units)) {
 		sync_refused(&fault);
 	} else {
 		/* The next renewal or change tries again. */
 		reconcile.busy = false;
+		reconcile.view.surveyed = false;
 		sync_progress.done = sync_progress.wanted;
 		reconcile.ended(&fault);
 	}
@@ -214,7 +224,12 @@ static void sync_next(struct timer *timer)
 	json_decref(changes->units);
 	*changes = (struct changes){ .departure = reconcile.departure, .careful = reconcile.failed };
 	changes_plan(changes, &reconcile.view);
-	pending = changes->pending;
+	if (changes->surveys) {
+		pending = changes->pending;
+		if (reconcile.borrowed)
+			reconcile.digest = sync_digest(reconcile.view.records);
+		reconcile.borrowed = false;
+	}
 	reconcile.covers = sync_progress.wanted;
 	if (changes->json && !json_object_size(changes->json) && !reconcile.verify &&
 	    !reconcile.failed) {
@@ -258,6 +273,7 @@ void sync_renewed(json_int_t digest)
 void sync_depart(enum departure departure)
 {
 	reconcile.departure = departure;
+	reconcile.view.surveyed = false;
 	sync_changed(true);
 }
 
@@ -285,10 +301,21 @@ bool sync_has(uint64_t progress, json_t *records)
 	return sync_progress.done >= progress && !reconcile.failed;
 }
 
+static void sync_outdate(const struct record *, const struct record *, uint64_t)
+{
+	reconcile.view.surveyed = false;
+}
+
 void sync_start(void (*ended)(const struct fault *fault))
 {
+	static struct observer observer = { .changed = sync_outdate };
+
 	reconcile.ended = ended;
-	reconcile.view = (struct catalog_view){ NULL, json_object(), json_object(), json_object() };
+	reconcile.view = (struct catalog_view){
+		.unproven = json_object(), .suspects = json_object(), .resting = json_object(),
+		.backlog = json_object(), .retries = json_object(),
+	};
+	mirror_observe(&observer);
 }
 
 void sync_metrics(struct metrics_page *page)

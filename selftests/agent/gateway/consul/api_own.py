@@ -13,19 +13,13 @@ import dns.rcode
 
 import keys
 from cases import cleanup, equal, main, until
-from clients import catalog, client, frozen, members
+from clients import catalog, client, frozen, members, saved
 from keys import QUIET, metric, monitor, session
 from local import get, put, stored
 from servers import PATIENCE, Gateway
 
 # It renews its lease, and so notices what others do, every 2 s by default.
 QUICK = "NodeTimeout = 1s"
-
-
-def saved(host: Gateway) -> list[Path]:
-    """Its two files, the newer one last."""
-    return sorted(host.config.parent.glob(f"{host.config.name}.services.?"),
-                  key=lambda path: json.loads(path.read_text() or "{}").get("Serial", 0))
 
 
 def nodes(member: Gateway) -> list[str]:

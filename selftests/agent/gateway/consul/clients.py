@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """paxos-consul in its client mode, and members that serve it over TLS."""
 import contextlib
+import json
 import os
 import select
 import signal
@@ -69,6 +70,12 @@ def client(servers, *lines, healthy=True, files=None, program=SANITIZED):
 def catalog(member, host):
     """The services of HOST, as the catalog has them."""
     return (member.ok("GET", f"/v1/catalog/node/{host.node}") or {}).get("Services") or {}
+
+
+def saved(host: Gateway) -> list[Path]:
+    """Its two files, the newer one last."""
+    return sorted(host.config.parent.glob(f"{host.config.name}.services.?"),
+                  key=lambda path: json.loads(path.read_text() or "{}").get("Serial", 0))
 
 
 def in_use(host, servers):

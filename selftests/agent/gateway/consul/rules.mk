@@ -4,6 +4,11 @@ CONSUL_SAFE := $(call safe,agent/gateway/arena-alone $(CONSUL_SOURCES))
 $(B)/gateway/paxos-consul: $(CONSUL_SAFE)
 	$(call link_safe,$(CONSUL_LIBS))
 
+# For client_size.py.
+$(call fast,selftests/agent/gateway/consul/lookups): MORE_CFLAGS = -fPIC
+$(B)/gateway/lookups.so: $(call fast,selftests/agent/gateway/consul/lookups)
+	$(call link,-shared)
+
 CONSUL_TESTS := $(B)/gateway/test_consul_files $(B)/gateway/test_consul_keys
 UNIT_TESTS += $(CONSUL_TESTS)
 $(CONSUL_TESTS): $(B)/gateway/%: $(call safe,selftests/agent/gateway/consul/%) $(CONSUL_SAFE)
