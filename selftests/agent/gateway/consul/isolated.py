@@ -21,13 +21,12 @@ import dns.query
 from cases import cleanup, equal, main, start, until
 from clients import client, members
 from local import probes, put, reaches, stored
-from recursor import RECORDS, Recursor
+from recursor import CLONE_NEWNS, RECORDS, Recursor, resolve_through
 from servers import PATIENCE, PROGRAM, exchange
 from targets import grpc_server
 import pki
 
 TOKEN = "write-0123456789abcdef"
-CLONE_NEWNS = 0x20000
 
 
 def test_a_public_listener_with_tls_and_tokens_gets_no_warning() -> None:
@@ -193,14 +192,7 @@ def test_without_descriptors_clients_are_turned_away_or_wait() -> None:
 def test_a_client_finds_all_members_by_one_name_through_itself() -> None:
     servers = members(2, "Listen = 127.0.0.{member}:8500")
     RECORDS["members.test."] = [("A", "127.0.0.1"), ("A", "127.0.0.2")]
-    # Waiting for itself would outlast the test.
-    Path("resolv.conf").write_text("nameserver 127.0.0.53\noptions timeout:30 attempts:5\n")
-    Path("nsswitch.conf").write_text("hosts: dns\n")
-    assert not ctypes.CDLL(None).unshare(CLONE_NEWNS)
-    subprocess.run(["mount", "--make-rprivate", "/"], check=True)
-    for name in "resolv.conf", "nsswitch.conf":
-        subprocess.run(["mount", "--bind", name, f"/etc/{name}"], check=True)
-        cleanup.callback(subprocess.run, ["umount", f"/etc/{name}"], check=True)
+    resolve_through("127.0.0.53")
     host = client([SimpleNamespace(place="http://members.test")], "AllowPlaintext = yes",
                   "DNSListen = 127.0.0.53:53", f"DNSRecursor = {Recursor().address}")
     for server in servers:

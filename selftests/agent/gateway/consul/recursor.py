@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 """A DNS server on loopback for the gateway to forward to."""
 import contextlib
+import ctypes
 import socket
 import socketserver
+import subprocess
 import threading
 from collections.abc import Callable
+from pathlib import Path
 from typing import cast
 
 import dns.flags
@@ -16,8 +19,10 @@ from dns.message import Message
 
 from cases import REAL, cleanup, start
 from servers import Consul, Gateway
+from loopback import isolated
 from ports import free_dns_port
 
+CLONE_NEWNS = 0x20000
 RECORDS = {
     "db.test.": [("A", "127.3.0.1"), ("AAAA", "fd00::3"), ("TXT", "text")],
     "alias.test.": [("CNAME", "db.test.")],
@@ -71,6 +76,19 @@ class Recursor:
             if len(packet) > max(query.payload, 512):
                 response.answer, response.flags = [], response.flags | dns.flags.TC
             link.sendto(response.to_wire(max_size=65535), peer)
+
+
+def resolve_through(address: str) -> None:
+    """Make it the only resolver of the programs that this test starts. Needs isolate()."""
+    assert isolated()
+    # A program that waits for itself outlasts the test.
+    Path("resolv.conf").write_text(f"nameserver {address}\noptions timeout:30 attempts:5\n")
+    Path("nsswitch.conf").write_text("hosts: dns\n")
+    assert not ctypes.CDLL(None).unshare(CLONE_NEWNS)
+    subprocess.run(["mount", "--make-rprivate", "/"], check=True)
+    for name in "resolv.conf", "nsswitch.conf":
+        subprocess.run(["mount", "--bind", name, f"/etc/{name}"], check=True)
+        cleanup.callback(subprocess.run, ["umount", f"/etc/{name}"], check=True)
 
 
 def start_with(recursors: list[str], *lines: str) -> Gateway:

@@ -147,7 +147,7 @@ class Gateways(launch.Gateways[Gateway]):
 class Consul(Agent):
     """One real server, node1, with its data in memory. OPTIONS go into its configuration."""
 
-    def __init__(self, port: int = 0, **options: object) -> None:
+    def __init__(self, port: int = 0, ports: Mapping[str, int] | None = None, **options: object) -> None:
         assert isolated(), "call isolate() first"
         self.directory = tempfile.TemporaryDirectory()
         self.work = Path(self.directory.name)
@@ -161,7 +161,7 @@ class Consul(Agent):
             "node_name": self.node, "bind_addr": "127.0.0.1", "disable_update_check": True,
             "data_dir": str(self.work / "data"), "log_level": "warn", "connect": {"enabled": False},
             "ports": {"http": self.port, "dns": self.dns_port, "server": free_port(),
-                      "serf_lan": free_port(), "serf_wan": free_port(), "grpc": -1},
+                      "serf_lan": free_port(), "serf_wan": free_port(), "grpc": -1, **(ports or {})},
             **options}))
 
     def synced(self) -> bool:
