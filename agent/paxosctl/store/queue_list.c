@@ -12,6 +12,7 @@ int run_queue_len(const struct arguments *arguments)
 
 	if (check_name(arguments, name) || store_open(arguments, &store))
 		return EXIT_ERROR;
+	queue_needs(&store, name, false);
 	result = store_call(&store, &(struct paxos_request){
 		.op = PAXOS_OP_LENGTH, .key = paxos_string(name),
 	});
@@ -40,13 +41,17 @@ void cell_age(struct table *table, struct maybe age)
 static int list_one(struct store *store, struct table *table, const char *name)
 {
 	const struct paxos_request length = { .op = PAXOS_OP_LENGTH, .key = paxos_string(name) };
-	const int result = check_name(store->arguments, name) ?: store_call(store, &length);
-	const struct paxos_result *queue = store->result;
-	const uint64_t now = time(NULL);
+	const struct paxos_result *queue;
 	struct maybe age;
+	uint64_t now;
+	int result;
 
+	queue_needs(store, name, false);
+	result = check_name(store->arguments, name) ?: store_call(store, &length);
 	if (result)
 		return result;
+	queue = store->result;
+	now = time(NULL);
 	age = (struct maybe){ queue->pushed, now > queue->pushed ? now - queue->pushed : 0 };
 	if (print_json) {
 		json_put_object(NULL);
