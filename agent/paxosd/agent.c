@@ -181,7 +181,7 @@ bool agent_forgot(const struct group_state *state)
 		agent_fail_as(SAY(.event = SAY_FORGOT, .peer = self),
 			      "the disk of member %u went back in time: others know that it held records up to %" PRIu64
 			      ", and %s ended with %" PRIu64
-			      ". If a copy of another host was running, switch it off and run paxosctl resume -c %s on every host. Otherwise this member has lost votes: unless AutoReplace brings it back, put the newer files back, or run paxosctl rejoin -c %s. If the others have no quorum, run paxosctl recover on a member that has not stopped",
+			      ". If a copy of another host was running, switch it off and run paxosctl resume -c %s on every host; otherwise, unless AutoReplace brings it back, put the newer files back or run paxosctl rejoin -c %s (see OLDER COPIES in paxosd(8))",
 			      self, state->forgot, wal->path, ended, agent.path, agent.path);
 	return true;
 }

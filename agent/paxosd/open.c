@@ -34,7 +34,7 @@ void open_wal(void)
 
 void open_explain_no_log(void)
 {
-	say_error("%s: no log here. Is its disk mounted? If member %u is new or its disk was lost, run: paxosd setup %s. Until this host restarts, paxosctl snapshot save --rescue FILE saves what its kernel holds",
+	say_error("%s: no log here. Mount its disk or, if member %u is new or its disk was lost, run: paxosd setup %s (paxosctl snapshot save --rescue FILE first saves what the kernel still holds)",
 		  process.config.state_directory, process.config.self, agent.path);
 }
 
@@ -176,7 +176,7 @@ int open_kernel(void)
 		}
 	}
 	if (group_module_is_outdated(&netlinks.learn, process.config.group)) {
-		say_error("the loaded module paxos is older than 1.6. If other members are running, install version 1.6 here again, and upgrade all hosts to that first. If all are stopped, reboot or reload the modules. See upgrade.md");
+		say_error("the loaded module paxos is older than 1.6. If other members are running, install version 1.6 here again, and upgrade all hosts to that first; if all are stopped, reboot or reload the modules (see upgrade.md)");
 		return agent_refuse();
 	}
 	snapshots_init(&replica.snapshots);

@@ -120,7 +120,7 @@ void users_check(struct remote *source, bool accepted)
 		err(EXIT_FAILURE, "standard output");
 	if (!accepted)
 		errx(EXIT_FAILURE,
-		     "%s has authentication enabled, but passwords cannot be copied. The copy would be open to everyone who can connect, until you run the script on standard output. To accept that, use --allow-no-auth",
+		     "%s has authentication enabled, but passwords cannot be copied, so the copy would be open to everyone until you run the script on standard output. To accept that, use --allow-no-auth",
 		     source->name);
 }
 

@@ -141,7 +141,7 @@ static int check_silence(const struct recovery *recovery)
 	}
 	if (!kernels && !agents)
 		return 0;
-	return say_failed("other members are heard (kernels: %s; agents: %s): while one of them is running the cluster is not lost, and recovery would split it in two. Bring the quorum back; or switch these hosts off, or on each of them stop paxosd and run paxosctl group del %u. Nothing was changed",
+	return say_failed("other members are heard (kernels: %s; agents: %s), and recovery would split the cluster in two, so nothing was changed. Bring the quorum back, switch these hosts off, or stop paxosd on each and run paxosctl group del %u",
 			  kernels ? members_names(kernels, first) : "none",
 			  agents ? members_names(agents, second) : "none",
 			  config->group);

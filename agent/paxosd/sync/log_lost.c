@@ -16,7 +16,7 @@ bool log_await(struct wal_presence *presence)
 			repair_suspect();
 		atomic_store(&storage.state.lost, true);
 		warning_raise(WARNING_STATE_DIRECTORY,
-			      "the state directory %s %s, so member %u does not vote. Before this host restarts, run paxosctl snapshot save FILE. Then move the files back, or replace the member: see paxosd(8), A LOST STATE DIRECTORY",
+			      "the state directory %s %s, so member %u does not vote. Before this host restarts, run paxosctl snapshot save FILE, and then move the files back, or replace the member (see A LOST STATE DIRECTORY in paxosd(8))",
 			      storage.wal.path, presence->fault,
 			      process.config.self);
 		if (agent_sleep(LOG_CHECK_MS))

@@ -143,8 +143,8 @@ static void tell_lost(struct log_space *space)
 			continue;
 		space->lost |= bit;
 		say_warning("the log has reached LogSpace, and slots up to %" PRIu64
-			    " were deleted. Member %u has those up to %" PRIu64
-			    " as far as is known here; it continues after a snapshot when it is back. If its status says that it cannot, replace it: paxosctl member replace %u NEW ADDRESS",
+			    " were deleted, but member %u has only those up to %" PRIu64
+			    ". It continues after a snapshot when it is back; if its status says that it cannot, replace it: paxosctl member replace %u NEW ADDRESS",
 			    first - 1, id, slot, id);
 	}
 }
