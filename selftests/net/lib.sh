@@ -462,8 +462,9 @@ end_file() {
 		say 'members hold different logs'
 		code=1
 	fi
-	if [ -e "$PAXOS_RUN/hosts" ]; then
-		"$cluster" down >&2
+	if [ -e "$PAXOS_RUN/hosts" ] && ! "$cluster" down >&2; then
+		say 'the cluster could not be removed'
+		code=1
 	fi
 	if [ -e "$work/undo" ]; then
 		tac "$work/undo" >"$work/undo-now"

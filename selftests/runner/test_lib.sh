@@ -97,6 +97,21 @@ an_agent_may_exit_just_before_it_is_killed() {
 	[ ! -e /proc/$agent ]
 }
 
+# ends_with PROGRAM: the end of a file whose tests have passed, with PROGRAM as scripts/cluster.
+ends_with() {
+	local cluster=$1 work=$work/ending
+	local PAXOS_RUN=$work
+	let_go_of_users() { :; }
+	mkdir "$work"
+	: >"$PAXOS_RUN/hosts"
+	(end_file)
+}
+
+a_cluster_that_stays_fails_its_own_file() {
+	ends_with true
+	not ends_with false
+}
+
 is_attempt() {
 	echo "attempt $((++attempts))" >&2
 	[ "$attempts" -eq "$1" ]
@@ -123,7 +138,8 @@ failed=0 number=0
 for name in only_skip_skips predicates_follow_the_status \
 	no_predicate_holds_if_paxosctl_fails a_missing_command_is_no_refusal \
 	a_crash_is_no_refusal an_agent_may_exit_just_before_it_is_killed \
-	waiting_ends_with_success_or_with_the_patience tap_end_needs_a_verdict_and_no_failure; do
+	a_cluster_that_stays_fails_its_own_file waiting_ends_with_success_or_with_the_patience \
+	tap_end_needs_a_verdict_and_no_failure; do
 	run_one $name $((++number))
 done
 [ $failed -eq 0 ]
