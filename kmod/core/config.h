@@ -16,7 +16,7 @@
  * 5: members have generations
  * 6: nothing more. Every build that can be a member knows it, so whatever else came
  *    with levels 1 to 6 is used at any level
- * 7: queries, and with them leases that are renewed in the leader's memory
+ * 7: queries, and with them leases that are renewed in the leader's memory; batches
  */
 #define PAXOS_LEVEL		7
 
