@@ -75,8 +75,12 @@ void host_boot(struct host *host)
 
 void host_cut_power(struct host *host)
 {
+	struct host *caller = this_host;
+
 	if (!host->kernel)
 		return;
+	/* Another host may have called. What this allocates must not become its memory. */
+	this_host = NULL;
 	host->kernel = NULL;
 	host->sockets = NULL;
 	host->streams = NULL;
@@ -91,6 +95,7 @@ void host_cut_power(struct host *host)
 	disk_lose_power(host->disk);
 	image_release(host->image);
 	waiters_wake(&host->power_fails);
+	this_host = caller;
 }
 
 static void host_power_ends(struct alarm *alarm)

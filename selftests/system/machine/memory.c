@@ -195,12 +195,24 @@ void *memory_move(void *block, size_t size, struct host *host)
 	return copy;
 }
 
+static bool record_belongs(const struct record *record, const struct host *host)
+{
+	return record->block && !record->freed && record->owner == host && record->boot == host->boots;
+}
+
+bool memory_belongs(const void *block, const struct host *host)
+{
+	const struct record *record = record_find(block);
+
+	return record && record_belongs(record, host);
+}
+
 void memory_visit(const struct host *host, void (*visit)(void *block))
 {
 	const struct record *record;
 
 	for (record = records; record < records + room; record++)
-		if (record->block && !record->freed && record->owner == host && record->boot == host->boots)
+		if (record_belongs(record, host))
 			visit(record->block);
 }
 

@@ -11,6 +11,7 @@
 
 /* Pass on @block, whose size is @size. Returns where it is now. */
 void *memory_move(void *block, size_t size, struct host *host);
+bool memory_belongs(const void *block, const struct host *host);
 /* Call @visit for each block of @host. It must not allocate for a host, or free. */
 void memory_visit(const struct host *host, void (*visit)(void *block));
 

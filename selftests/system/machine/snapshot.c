@@ -80,10 +80,18 @@ static void save_alarm(struct alarm *alarm)
 	region_add(taking, ALARM, alarm, 0);
 }
 
+/* Restoring it would damage that disk. */
+static void check_foreign_block(void *block)
+{
+	if (memory_belongs(block, taking->host))
+		fail("a part of another disk is in the memory of host%u", taking->host->number);
+}
+
 struct snapshot *snapshot_take(struct host *host)
 {
 	static uint64_t count;
 	const struct process *process;
+	const struct host *other;
 	struct task *task;
 
 	if (!host->revertible || !host->kernel)
@@ -99,6 +107,9 @@ struct snapshot *snapshot_take(struct host *host)
 	save_image(host->image);
 	for (process = host->processes; process; process = process->next)
 		save_image(process->image);
+	for (other = hosts; other < hosts + COUNT(hosts); other++)
+		if (other != host && other->disk)
+			disk_visit(other->disk, check_foreign_block);
 	memory_visit(host, save_block);
 	disk_visit(host->disk, save_block);
 	KEEP(taking, host->disk->inodes);

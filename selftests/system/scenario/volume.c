@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include "holder/volume.h"
 #include "machine/lun.h"
+#include "machine/snapshot.h"
 #include "machine/watchdog.h"
 #include "scenario.h"
 
@@ -251,6 +252,21 @@ SCENARIO(a_holder_with_a_new_mainboard_is_told_to_confirm_its_reboot)
 	node_switch_on(NODE(3));
 	node_await_vote(NODE(3));
 	CHECK(logged(3, "has rebooted*fence --off 3"));
+}
+
+/* This tests the simulator: the power switch runs on the host that fences. */
+SCENARIO(a_snapshot_has_nothing_of_a_host_that_was_switched_off)
+{
+	hosts_are_virtual = true;
+	fencing.command = true;
+	hosts[1].revertible = true;
+	hosts[2].revertible = true;
+	found_with_volume();
+	NODE(3)->off = true;
+	clock_freeze(NODE(3)->host, 100 * SECOND);
+	UNTIL(!NODE(3)->host->kernel);
+	snapshot_free(node_snapshot(NODE(1)));
+	snapshot_free(node_snapshot(NODE(2)));
 }
 
 SCENARIO(a_fence_command_that_fails_is_retried)
