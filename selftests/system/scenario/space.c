@@ -121,3 +121,27 @@ SCENARIO(a_full_disk_silences_its_member_until_there_is_room)
 	insist(NULL, NODE(3), "paxosctl propose -t 1s room-again");
 	same_logs(3);
 }
+
+/*
+ * It can delete nothing without a snapshot, so it stops writing. With small values,
+ * that happens in the middle of a frame.
+ */
+SCENARIO(a_new_member_whose_log_is_full_fetches_the_snapshot_at_once)
+{
+	uint64_t since;
+
+	hosts[4].disk->capacity = 2 << 20;
+	hosts[4].disk->latency = 2 * MICROSECOND;
+	found(3, "Memory = 1M\nLogSpace = 16M\nWindow = 16\nLogSize = 32\n");
+	ON(1, "paxosctl kv put greeting hello");
+	fill(1, 6000, 2000);
+	UNTIL(state(1, "log_first") > 1 && state(2, "log_first") > 1 && state(3, "log_first") > 1);
+	join(4);
+	UNTIL(logged(4, "member 4 begins with slot"));
+	since = world_now;
+	UNTIL(logged(4, "sent its snapshot"));
+	CHECK(world_now - since < 5 * SECOND);
+	UNTIL(logged(1, "member 4 has caught up"));
+	CHECK(SAYS(0, "hello", 4, "paxosctl kv get --raw greeting"));
+	CHECK(!logged(4, "No space") && !logged(4, "grows beyond LogSpace"));
+}

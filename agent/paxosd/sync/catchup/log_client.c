@@ -62,6 +62,9 @@ static enum end hand_over(struct log_client *client)
 			return connection_fails(client, "%s", netlink->error);
 		if (error != -EAGAIN && error != -ENOMEM && error != -ENOBUFS)
 			return END_KERNEL;
+		/* The disk thread may be waiting for a snapshot that only this thread can fetch. */
+		if (snapshot_interrupts(client))
+			return END_YIELD;
 		if (agent_sleep(pause))
 			return END_STOP;
 		pause = MIN(2 * pause, ROOM_MAX_MS);
