@@ -121,10 +121,21 @@ void volume_enable(struct node *node)
 	unit_enable(node, WRITER_UNIT);
 }
 
+void volume_disable_unit(struct node *node)
+{
+	const struct unit *unit;
+
+	unit_disable(node, VOLUME_UNIT);
+	unit = unit_find(node, VOLUME_UNIT);
+	/* "A stop that fails" in volumes.md */
+	if (unit && unit->stop_killed)
+		insist(NULL, node, "paxosctl volume close --force " VOLUME);
+}
+
 void volume_disable(struct node *node)
 {
 	unit_disable(node, WRITER_UNIT);
-	unit_disable(node, VOLUME_UNIT);
+	volume_disable_unit(node);
 }
 
 static void follow_refusal(struct node *node, const char *refusal)

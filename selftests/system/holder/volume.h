@@ -30,6 +30,8 @@ void fencing_write(struct node *node);
 /* Enable or disable the units of the volume and its writer. */
 void volume_enable(struct node *node);
 void volume_disable(struct node *node);
+/* The same, but the writer goes on. */
+void volume_disable_unit(struct node *node);
 /* Wait until a host other than @former, which may be NULL, writes. Returns that host. */
 struct node *volume_await_writer(const struct node *former);
 

@@ -185,7 +185,7 @@ static bool runbook_move_volume(struct step *step)
 	if (pick(step, 3))
 		volume_disable(node);
 	else
-		unit_disable(node, VOLUME_UNIT);
+		volume_disable_unit(node);
 	if (pick(step, 2))
 		task_sleep(pick_time(step, 8 * SECOND));
 	else if (last_write.node == node)

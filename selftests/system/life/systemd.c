@@ -220,6 +220,7 @@ static int unit_deactivate(struct unit *unit)
 		while (main_runs(unit) && unit_wait(unit))
 			;
 		unit->failed |= main_runs(unit) || unit->main->status;
+		unit->stop_killed = !main_runs(unit) && unit->main->status == 128 + SIGKILL;
 		unit_end_processes(unit);
 	}
 	unit->main = NULL;
@@ -238,6 +239,7 @@ static void unit_activate(struct unit *unit)
 
 	unit->state = UNIT_ACTIVATING;
 	unit->failed = false;
+	unit->stop_killed = false;
 	unit->watchdog = file->watchdog;
 	unit->main = unit_execute(unit, file->start);
 	if (file->watchdog && asprintf(unit->main->environment, "WATCHDOG_USEC=%llu",

@@ -42,6 +42,7 @@ struct unit_job {
  * struct unit - on one host, in one boot. It is the cgroup of its processes
  * @job: NULL: there is none
  * @failed: something has gone wrong since it last began to start
+ * @stop_killed: since then, its ExecStopPost has died of SIGKILL before its time-out
  * @deadline: of what it is doing, by the host's clock
  * @watchdog: the present time-out
  */
@@ -52,7 +53,7 @@ struct unit {
 	enum unit_state state;
 	struct unit_job *job;
 	struct process *main;
-	bool failed;
+	bool failed, stop_killed;
 	unsigned int restarts;
 	uint64_t deadline, watchdog;
 };

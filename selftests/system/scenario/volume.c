@@ -80,6 +80,22 @@ SCENARIO(the_next_holder_waits_for_the_last_write_of_a_host_that_was_switched_of
 	}
 }
 
+SCENARIO(a_holder_whose_stop_is_killed_keeps_the_volume_until_it_is_closed_by_hand)
+{
+	struct unit *unit;
+
+	found_with_volume();
+	unit = unit_find(NODE(3), VOLUME_UNIT);
+	unit_request(unit, false);
+	while (!unit_main(NODE(3), VOLUME_UNIT))
+		task_sleep(MICROSECOND);
+	process_signal(unit->main, SIGKILL);
+	task_sleep(20 * SECOND);
+	CHECK(unit->state == UNIT_FAILED && volume_await_writer(NULL) == NODE(3));
+	volume_disable_unit(NODE(3));
+	volume_await_writer(NODE(3));
+}
+
 SCENARIO(a_stall_of_all_log_disks_resets_no_host)
 {
 	const struct node *node;
