@@ -34,7 +34,7 @@ void open_wal(void)
 
 void open_explain_no_log(void)
 {
-	say_error("%s: no log here. Mount its disk or, if member %u is new or its disk was lost, run: paxosd setup %s (paxosctl snapshot save --rescue FILE first saves what the kernel still holds)",
+	say_error("%s: no log here. Mount its disk or, if member %u is new or its disk was lost, run: paxosd setup %s (until this host restarts, paxosctl snapshot save --rescue FILE saves what its kernel holds)",
 		  process.config.state_directory, process.config.self, agent.path);
 }
 

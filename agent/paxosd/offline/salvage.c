@@ -83,7 +83,7 @@ int salvage_begin(void)
 	struct group_state state;
 
 	if (!group_get(&netlinks.attached, group, &state) && state.state == PAXOS_NL_STATE_RUNNING)
-		return say_failed("%s. The kernel still holds what the log has lost: save that with paxosctl snapshot save --rescue FILE and restore it, or run paxosctl group del %u and salvage again",
+		return say_failed("%s. The kernel still holds what the log has lost: use paxosctl snapshot save --rescue FILE and paxosctl snapshot restore or, to salvage the log instead, run paxosctl group del %u and this command again",
 				  wal->error, group);
 	wal_init(&damaged, &wal->identity, wal->path, wal->directory);
 	repair_limits(&limits);

@@ -143,7 +143,7 @@ static void tell_lost(struct log_space *space)
 			continue;
 		space->lost |= bit;
 		say_warning("the log has reached LogSpace, and slots up to %" PRIu64
-			    " were deleted, but member %u has only those up to %" PRIu64
+			    " were deleted, but member %u is known to have only those up to %" PRIu64
 			    ". It continues after a snapshot when it is back; if its status says that it cannot, replace it: paxosctl member replace %u NEW ADDRESS",
 			    first - 1, id, slot, id);
 	}

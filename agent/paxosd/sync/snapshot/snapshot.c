@@ -237,7 +237,7 @@ static int take_begun(struct snapshot *snapshot,
 		return fails(snapshot, "this member lacks the state of '%s', and no other member has sent it yet: see SNAPSHOTS in paxosd(8). paxosctl snapshot save --rescue saves the rest",
 			     gone);
 	if (gone)
-		return fails(snapshot, "'%s' does not have the group open, but its state belongs in the snapshot. Load its module (modprobe paxos_%s, after rmmod if it is loaded), list it in RetiredSubsystems if that state is not needed, or save the rest with paxosctl snapshot save --rescue",
+		return fails(snapshot, "'%s' does not have the group open, but its state belongs in the snapshot. Load its module (modprobe paxos_%s, after rmmod if it is loaded), list it under RetiredSubsystems in the configuration if that state is not needed, or save the rest with paxosctl snapshot save --rescue",
 			     gone, gone);
 	if (unused && !unused_store_up_to(snapshot, begun->slot))
 		return not_yet(snapshot, "the store is not open yet");
