@@ -54,4 +54,6 @@ SCENARIO(the_session_in_the_readme_ends_in_a_failover)
 	}
 	CHECK(!pclose(session) && outputs == 2);
 	UNTIL(wire_answerer(ADDRESS) && wire_answerer(ADDRESS) != NODE(1)->host);
+	power_on(1);
+	UNTIL(wire_answerer(ADDRESS) == NODE(1)->host);
 }
