@@ -77,8 +77,8 @@ a_state_from_a_wrong_log_is_replaced_or_stopped() {
 	at 3 5 open 1 1 5000
 	until_true is_even 1 2 3
 	logged modprobe paxos_corrupt member=3
-	# Host 3 may halt before it answers.
-	tell 5 add 2 30000 || true
+	# Not from host 3: a proposal of its own that comes back changed may stop it as reverted.
+	on 1 paxosctl propose 'whose bit flips'
 	until_true is 3 halted true
 	rmmod paxos_corrupt
 	tickets 1 take
