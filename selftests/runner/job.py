@@ -115,6 +115,7 @@ class Job:
                    "bash", "-eo", "pipefail", "-c", self.suite.run, self.suite.name,
                    *(test.name for test in waiting)]
         environment = self.environment() | {"PAXOS_CRASHES": str(crashes)}
+        self.current = self.title(waiting[0])  # an interrupt may come before begin()
         self.process = process = Process(command, environment, min(GRACE, limit or GRACE))
         transcript = self.begin(waiting.pop(0), logs, limit)
         explained = False
