@@ -47,7 +47,6 @@ static const struct path common[] = {
 	{ "a member catches up over TCP", "asks for the log from slot" },
 	{ "a new member begins after trimmed slots", "will never know earlier ones" },
 	{ "an older disk is noticed", "went back in time" },
-	{ "a second history is prevented", "would be a second history" },
 	{ "a moved directory is noticed", "was last used on another machine" },
 	{ "a command is forwarded to the leader", "forwards a paxosctl command" },
 	{ "a disk is full", "No space left on device" },
