@@ -57,7 +57,7 @@ void pace_check_room(uint64_t free)
 		warning_caution(WARNING_SNAPSHOT_SPACE,
 				"the log's disk is too small: the log and the next snapshot need at least %" PRIu64
 				" MiB, and have %" PRIu64
-				" MiB. Enlarge the file system of StateDirectory or free space on it, or this member will stop voting",
+				" MiB. Enlarge the file system of StateDirectory or free space on it: this member stops voting when it is full",
 				least >> 20, (log + free) >> 20);
 	else if (size < SNAPSHOT_LARGE || free >= needed)
 		warning_clear(WARNING_SNAPSHOT_SPACE);
