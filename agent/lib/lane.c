@@ -22,9 +22,9 @@
 #define RECEIVE_MAX	64		/* datagrams of a lane in one dispatch */
 
 #define SEND_BUFFER_SMALL \
-	"too large for a socket in a user namespace: raise net.core.wmem_max to 3145728"
+	"too large for an unprivileged socket: raise net.core.wmem_max to 3145728"
 #define SEND_BUFFER_BULK \
-	"too large for a socket in a user namespace: raise net.core.wmem_max to 20971520"
+	"too large for an unprivileged socket: raise net.core.wmem_max to 20971520"
 #define BORROW_MS	100
 
 /* Borrowing blocks, so a client that renews leases waits briefly, and the call is retried. */
@@ -68,7 +68,7 @@ const char *lane_refusal(const struct paxos_client *client, int error)
 	return error && error == client->borrower.last.error ? client->borrower.last.text : NULL;
 }
 
-/* Outside the initial user namespace, a sysctl limits this. */
+/* Without the host's CAP_NET_ADMIN, a sysctl limits this. */
 static void grow_buffer(int fd, int forced, int plain, int size)
 {
 	if (setsockopt(fd, SOL_SOCKET, forced, &size, sizeof(size)))
