@@ -445,7 +445,8 @@ const struct command commands[] = {
 		.summary = "Give a member another address",
 		.about = "First, on that member's host: stop the agent, delete the group (group del), and\n"
 			 "give the host and its configuration the new address. Then run this on any\n"
-			 "other host. Then start the agent. The other hosts follow by themselves.",
+			 "other host. Then start the agent. The other hosts follow by themselves.\n"
+			 "With Durability = memory, group del loses the votes: use member replace.",
 		.options = timeout_options,
 		.run = run_member_move,
 	},
