@@ -62,6 +62,9 @@ void check_exit(const struct node *node, int status)
 	if (status == 128 + SIGKILL || status == 128 + SIGPWR || node->wounded ||
 	    node->role == LEAVING)
 		return;
+	/* A stalled disk can put any time between its reading of the old file and that complaint. */
+	if (status == 1 && node->renumbered && strstr(node->last_words, "not an address of this host"))
+		return;
 	if (status != 1 || !node->troubled || node->troubled + AFTERMATH < world_now)
 		fail("the agent of the healthy host%u exits with %d: %s", NUMBER(node), status,
 		     node->last_words);

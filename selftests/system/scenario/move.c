@@ -110,3 +110,22 @@ SCENARIO(roaming_no_keeps_to_configured_addresses)
 	ON(1, "paxosctl group set 1 -m 3,10.77.0.33:7400");
 	campaign(1);
 }
+
+/* The agent has read the old file, and waits for its disk. Its next start reads the new one. */
+SCENARIO(a_host_is_renumbered_while_its_agent_starts)
+{
+	found(3, "");
+	power_off(3);
+	hosts[3].disk->frozen_until = world_now + 20 * SECOND;
+	node_switch_on(NODE(3));
+	task_sleep(SECOND);
+	NODE(3)->troubled = world_now;
+	NODE(3)->renumbered = true;
+	set_address(3, 33);
+	edit_address(3, 3, 33);
+	UNTIL(logged(3, "10.77.0.3:7400, which is not an address of this host"));
+	INSIST(3, MOVE "3 10.77.0.33:7400");
+	NODE(3)->renumbered = false;
+	fill(3, 1, 100);
+	check_same_logs();
+}
